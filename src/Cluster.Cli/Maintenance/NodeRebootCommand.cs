@@ -101,7 +101,7 @@ internal sealed class NodeRebootCommand : CliCommand
     )
     {
         Node[] nodes = [.. RestartRules.InOrder(RebootMark.FindUnfinished(wanted))];
-        Problems problems = new(Context);
+        HostProblems problems = new(Context);
         List<RebootStep> steps = [];
         foreach (Node node in nodes)
         {

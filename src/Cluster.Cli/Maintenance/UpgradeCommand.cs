@@ -120,7 +120,7 @@ internal sealed class UpgradeCommand : CliCommand
             return [];
         }
 
-        Problems problems = new(Context);
+        HostProblems problems = new(Context);
         List<UpgradeStep> steps = [];
         foreach (Node node in nodes)
         {

@@ -1,4 +1,5 @@
 using Cluster.Api.V1;
+using Cluster.Model.Time;
 using Grpc.Core;
 
 namespace Cluster.Cli.Problems;
@@ -21,8 +22,9 @@ internal sealed class StatusCommand : CliCommand
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         StatusReport report = new(await ReadAsync(daemon, ct));
+        ClusterTime now = ClusterTime.FromUtc(Context.Time.GetUtcNow());
         string? formatted = ObjectFormat.Render(flags.GetValue(_format), StatusJson.Of(report));
-        foreach (string line in formatted is null ? StatusText.Of(report, Context.Time) : [formatted])
+        foreach (string line in formatted is null ? StatusText.Of(report, now) : [formatted])
         {
             await Output.WriteLineAsync(line);
         }

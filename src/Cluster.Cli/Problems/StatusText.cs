@@ -13,11 +13,10 @@ internal static class StatusText
     /// <summary>The width of the first column.</summary>
     private const int Indent = 10;
 
-    public static IEnumerable<string> Of(StatusReport report, TimeProvider time)
+    public static IEnumerable<string> Of(StatusReport report, ClusterTime now)
     {
         GetStatusResponse answer = report.Answer;
         List<string> lines = [.. Summarize(answer), ""];
-        ClusterTime now = ClusterTime.FromUtc(time.GetUtcNow());
         foreach (ProblemRecord problem in report.Open.Concat(report.Expected))
         {
             lines.AddRange(Describe(report, problem, now));

@@ -15,7 +15,7 @@ namespace Cluster.Cli.Setup;
 internal sealed class ClusterSetup(CliContext context, SetupOptions options, InitRequest request)
 {
     private readonly ContextStore _contexts = new(context.Environment);
-    private readonly Problems _problems = new(context);
+    private readonly HostProblems _problems = new(context);
     private readonly ManagerPool _managers = new();
 
     /// <summary>The first hosts become managers.</summary>

@@ -6,7 +6,7 @@ using Cluster.Cli.Ssh;
 namespace Cluster.Cli.Setup;
 
 /// <summary>The part of a setup that changes nothing. It adds what it finds to the problems.</summary>
-internal sealed class HostChecks(CliContext context, SshHosts ssh, SetupOptions options, Problems problems)
+internal sealed class HostChecks(CliContext context, SshHosts ssh, SetupOptions options, HostProblems problems)
 {
     public const string Unchanged = "no host was changed";
 

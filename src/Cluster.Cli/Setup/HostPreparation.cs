@@ -13,12 +13,12 @@ internal sealed class HostPreparation(CliContext context, SetupOptions options, 
     /// <summary>Prepares all hosts at once, and lets each finish even if another fails.</summary>
     public async Task RunAsync(IReadOnlyList<NewHost> hosts, CancellationToken ct)
     {
-        Problems problems = new(context);
+        HostProblems problems = new(context);
         await Task.WhenAll(hosts.Select(host => problems.CheckAsync(() => PrepareAsync(host, problems, ct))));
         await problems.ThrowIfAnyAsync("run the same command again to continue");
     }
 
-    private async Task PrepareAsync(NewHost host, Problems problems, CancellationToken ct)
+    private async Task PrepareAsync(NewHost host, HostProblems problems, CancellationToken ct)
     {
         if (host.IsMember)
         {

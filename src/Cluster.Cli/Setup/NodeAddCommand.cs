@@ -40,7 +40,7 @@ internal sealed class NodeAddCommand : CliCommand
         List<Node> nodes = await cluster.Managers.ListNodesAsync(ct);
         List<SshHost> managers = await FindManagersAsync(cluster, nodes, ct);
 
-        Problems problems = new(Context);
+        HostProblems problems = new(Context);
         HostChecks checks = new(Context, ssh, options, problems);
         IReadOnlyList<NewHost> hosts = await checks.InspectAsync(ct);
         problems.AddRange(hosts.Select(host => FindObstacle(host, role, info, nodes)).OfType<string>());

@@ -73,7 +73,7 @@ internal sealed class NodeEnrolment(CliContext context, ManagerPool managers)
     {
         await context.Error.WriteLineAsync("checking the nodes and the network between them");
         DoctorFindings tooOld = new([], ["not checked, because the manager's version has no 'cluster doctor'"]);
-        Problems problems = new(context);
+        HostProblems problems = new(context);
         problems.AddRange(
             await HostDoctor.WaitUntilPassedAsync(
                 context,

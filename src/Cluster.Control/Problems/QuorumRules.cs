@@ -8,7 +8,7 @@ public static class QuorumRules
     private static readonly ProblemSubject Managers = new(ProblemSubject.Managers, "managers", "managers");
 
     /// <summary>Raft misses a dead manager first. Its node is marked as down within this many heartbeat periods.</summary>
-    private const int GraceHeartbeats = 12;
+    private const int GraceHeartbeats = 6;
 
     private static readonly TimeSpan ShortestGrace = TimeSpan.FromMinutes(1);
 

@@ -1,4 +1,3 @@
-using Cluster.Control.Api;
 using Cluster.Model.Problems;
 using Cluster.Model.Routes;
 
@@ -54,20 +53,6 @@ internal static class RequestRules
         return Describe(situation, facts, reason).Critical(isCritical);
     }
 
-    /// <summary>Returns the other services of its stack, and its dependencies, that have no running task.</summary>
-    public static IEnumerable<ServiceFacts> FindStoppedNeighbours(Situation situation, ServiceRecord service)
-    {
-        string? stack = StackMembers.StackOf(service);
-        return situation.Services.Where(other =>
-            other is { Service.Job: null, Health: { Running: 0, Wanted: > 0 } }
-            && other.Service.Id != service.Id
-            && (
-                (stack is not null && StackMembers.StackOf(other.Service) == stack)
-                || service.Spec.DependsOn.Any(dependency => dependency.Service == other.Service.Spec.Name)
-            )
-        );
-    }
-
     /// <summary>A new leader that sees no failure of a quiet site may just have seen no request yet.</summary>
     private static bool HasEnded(Situation situation, ProblemRecord known, RequestWindow window, ClusterTime since)
     {
@@ -88,7 +73,7 @@ internal static class RequestRules
     private static Symptom Describe(Situation situation, ServiceFacts facts, string reason)
     {
         ServiceRecord service = facts.Service;
-        ServiceFacts[] neighbours = [.. FindStoppedNeighbours(situation, service)];
+        ServiceFacts[] neighbours = [.. situation.FindStoppedNeighbours(service)];
         IEnumerable<NodeId> lostNodes = neighbours.Prepend(facts).SelectMany(static one => one.LostNodes);
         string name = service.Spec.Name;
         return Symptom

@@ -1,3 +1,4 @@
+using Cluster.Control.Api;
 using Cluster.Model.Problems;
 
 namespace Cluster.Control.Problems;
@@ -10,6 +11,7 @@ internal sealed class Situation
 
     private readonly IReadOnlyDictionary<string, ProblemRecord> _known;
     private readonly string? _restartedNode;
+    private ILookup<string, ServiceFacts>? _stoppedByStack;
 
     /// <param name="known">The problems after the last pass, by id.</param>
     public Situation(StoreView view, IReadOnlyDictionary<string, ProblemRecord> known)
@@ -69,6 +71,22 @@ internal sealed class Situation
                 yield return id;
             }
         }
+    }
+
+    /// <summary>Returns the other services of its stack, or outside of stacks its dependencies, that have no running task.</summary>
+    public IEnumerable<ServiceFacts> FindStoppedNeighbours(ServiceRecord service)
+    {
+        _stoppedByStack ??= Services
+            .Where(static facts => facts is { Service.Job: null, Health: { Running: 0, Wanted: > 0 } })
+            .ToLookup(static facts => StackMembers.StackOf(facts.Service) ?? "");
+        if (StackMembers.StackOf(service) is { } stack)
+        {
+            return _stoppedByStack[stack].Where(other => other.Service.Id != service.Id);
+        }
+
+        return service.Spec.DependsOn.SelectMany(dependency =>
+            _stoppedByStack[""].Where(other => other.Service.Spec.Name == dependency.Service)
+        );
     }
 
     private static bool IsAvailable(NodeRecord node) =>

@@ -64,11 +64,10 @@ internal sealed class ClusterStatusService(
     {
         try
         {
-            await control
-                .Leadership.WhenAsync(static now => !now.Leader.IsNone, ct)
-                .WaitAsync(ElectionPatience, time, ct);
-            using CancellationTokenSource timeout = new(LeaderTimeout, time);
+            using CancellationTokenSource timeout = new(ElectionPatience, time);
             using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, ct);
+            await control.Leadership.WhenAsync(static now => !now.Leader.IsNone, either.Token);
+            timeout.CancelAfter(LeaderTimeout);
             CallOptions options = new(
                 ForwardedCaller.ToHeaders(new Caller { NodeId = self }),
                 cancellationToken: either.Token
@@ -85,7 +84,7 @@ internal sealed class ClusterStatusService(
             return DescribeOwnState([], "the leader runs an older version, which does not look for problems");
         }
         catch (Exception e)
-            when (!ct.IsCancellationRequested && e is TimeoutException or OperationCanceledException or RpcException)
+            when (!ct.IsCancellationRequested && e is OperationCanceledException or RpcException)
         {
             ProblemRecord loss = QuorumRules.DescribeLoss(leader.Rejection());
             return DescribeOwnState([loss], "without a leader, this is only the last state that this manager knows");

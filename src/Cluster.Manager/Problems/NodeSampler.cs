@@ -79,28 +79,17 @@ internal sealed class NodeSampler(NodeQuestions questions, Observed<StoreSnapsho
             return null;
         }
 
-        RequestSample[] requests =
-        [
-            .. sample
-                .Services.Where(static service => service.Value.Requests > 0)
-                .Select(service => new RequestSample(
-                    service.Key,
-                    CountOf(service.Value.Requests),
-                    CountOf(service.Value.Errors)
-                )),
-        ];
-        return new(
-            node,
-            ShareOf(machine.DiskUsedBytes, machine.DiskBytes),
-            ShareOf(machine.Cpus, machine.CpuLimit),
-            requests
-        );
-
-        long CountOf(float rate) =>
-            rate > 0 ? (long)Math.Min(Math.Round((double)rate * sample.Seconds), int.MaxValue) : 0;
-
-        static double ShareOf(float part, float whole) => part / whole is >= 0 and var share ? Math.Min(1, share) : 0;
+        double seconds = sample.Seconds;
+        IEnumerable<RequestSample> requests =
+            from service in sample.Services
+            where service.Value.Requests > 0
+            select new RequestSample(service.Key, CountOf(service.Value.Requests, seconds), CountOf(service.Value.Errors, seconds));
+        return new(node, ShareOf(machine.DiskUsedBytes, machine.DiskBytes), ShareOf(machine.Cpus, machine.CpuLimit), [.. requests]);
     }
+
+    private static long CountOf(double rate, double seconds) => rate > 0 ? (long)Math.Min(Math.Round(rate * seconds), int.MaxValue) : 0;
+
+    private static double ShareOf(double part, double whole) => part > 0 && part < double.MaxValue ? Math.Min(1, part / whole) : 0;
 
     private async Task<Round> AskAsync(CancellationToken ct)
     {

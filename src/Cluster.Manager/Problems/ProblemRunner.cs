@@ -83,6 +83,11 @@ internal sealed partial class ProblemRunner(
                 LogFailed(error);
                 await Task.Delay(LongestRest, time, ct);
             }
+            else if (first.IsFaulted)
+            {
+                // Raft has stepped down, and the event loop is about to hear of it.
+                await control.Leadership.WhenAsync(now => now != leadership, ct);
+            }
         }
     }
 
@@ -90,6 +95,7 @@ internal sealed partial class ProblemRunner(
     {
         StoreSnapshot view = control.Committed.Current;
         ProblemLoop loop = new(view);
+        Task writing = Task.CompletedTask;
         while (true)
         {
             await signals.ReadAsync(loop.Signals, ct);
@@ -103,15 +109,33 @@ internal sealed partial class ProblemRunner(
             sampler.PassOn(loop.Signals, view, now);
             ProblemPass pass = loop.Run(view, now, wallClock);
             _latest.Publish(new(pass, view.Version));
-            if (pass.Writes is { } writes)
+
+            // A write waits while the disk is full, which is when the list is needed most.
+            if (pass.Writes is { } writes && writing.IsCompleted)
             {
-                await control.SubmitAsync<int>(ProblemWrites.Actor, transaction => writes.Apply(transaction), ct);
+                writing = WriteAsync(writes, ct);
             }
 
             int records = pass.TasksRead + view.NodeCount + view.ServiceCount;
             await Task.Delay(ShortestPause * (1 + (records / RecordsPerSecond)), time, ct);
             await Task.WhenAny(committed, sampled, Task.Delay(LongestRest, time, ct));
             ct.ThrowIfCancellationRequested();
+        }
+    }
+
+    private async Task WriteAsync(ProblemWrites writes, CancellationToken ct)
+    {
+        try
+        {
+            await control.SubmitAsync<int>(ProblemWrites.Actor, transaction => writes.Apply(transaction), ct);
+        }
+        catch (Exception e) when (e is LeadershipLostException or OperationCanceledException)
+        {
+            // The next pass, or the next leader, finds the same difference.
+        }
+        catch (InvalidOperationException e)
+        {
+            LogFailed(e);
         }
     }
 
@@ -140,7 +164,7 @@ internal sealed partial class ProblemRunner(
         return newest;
     }
 
-    [LoggerMessage(LogLevel.Error, "The search for problems failed, and starts again")]
+    [LoggerMessage(LogLevel.Error, "The list of problems could not be updated")]
     private partial void LogFailed(Exception error);
 
     /// <param name="Version">The version of the state that the pass has read.</param>

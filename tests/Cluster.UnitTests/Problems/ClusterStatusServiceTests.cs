@@ -2,7 +2,7 @@ using Cluster.Api.V1;
 using Cluster.Metrics;
 using Cluster.Model.Ids;
 using Cluster.Model.Problems;
-using Cluster.Rpc.Client;
+using Cluster.Rpc;
 using Cluster.UnitTests.Manager;
 using Xunit;
 using Task = System.Threading.Tasks.Task;

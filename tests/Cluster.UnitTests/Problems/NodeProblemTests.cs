@@ -248,7 +248,7 @@ public sealed class NodeProblemTests
         _scene.ChangeLeader();
         _scene.HasSignals = false;
         _scene.Run(5 * Minute);
-        Assert.Equal(2, _scene.Pass.Unknowns.Count);
+        Assert.Equal(2, _scene.Pass!.Unknowns.Count);
 
         // Its first order has not ended yet.
         _scene.Sites = [new("shop.test", web) { NeedsOrder = true }];

@@ -17,7 +17,7 @@ internal sealed class ProblemScene
 {
     private const int RoundSeconds = 10;
 
-    private static readonly RootCommand Commands = CliRoot.Create(
+    private readonly RootCommand _commands = CliRoot.Create(
         new CliContext { RawOutput = TextWriter.Null, RawError = TextWriter.Null }
     );
 
@@ -191,7 +191,7 @@ internal sealed class ProblemScene
         {
             Assert.NotEmpty(problem.Reason);
             Assert.StartsWith("cluster ", problem.NextCommand, StringComparison.Ordinal);
-            Assert.Empty(Commands.Parse(problem.NextCommand.Split(' ')[1..]).Errors);
+            Assert.Empty(_commands.Parse(problem.NextCommand.Split(' ')[1..]).Errors);
             Assert.True(
                 problem.IsRoot || problem.IsExpected || Control.State.GetProblem(problem.CausedBy) is { IsRoot: true }
             );

@@ -1,4 +1,3 @@
-using Cluster.Control.Problems;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.Problems;
@@ -61,7 +60,7 @@ public sealed class ServiceProblemTests
         Assert.Equal(0, _scene.Pass!.TasksRead);
         Control.Scale(small, 2);
         _scene.Run(1);
-        Assert.Equal(2, _scene.Pass.TasksRead);
+        Assert.Equal(2, _scene.Pass!.TasksRead);
     }
 
     [Fact]

@@ -1,9 +1,9 @@
 using System.Text.Json.Nodes;
 using Cluster.Api.Codec;
 using Cluster.Api.V1;
+using Cluster.Model.Time;
 using Cluster.UnitTests.Cli.Dashboard;
 using Cluster.UnitTests.Cli.Fakes;
-using Microsoft.Extensions.Time.Testing;
 using Xunit;
 using Task = System.Threading.Tasks.Task;
 
@@ -63,7 +63,7 @@ public sealed class StatusCommandTests : IAsyncLifetime
     public async Task Folds_consequences_under_their_cause()
     {
         _status.Problems.Add([Samples.NodeDown.ToProto(), Samples.Consequence.ToProto(), Samples.Expected.ToProto()]);
-        IEnumerable<string> lines = Cluster.Cli.Problems.StatusText.Of(new(_status), new FakeTimeProvider(Samples.Now));
+        IEnumerable<string> lines = Cluster.Cli.Problems.StatusText.Of(new(_status), ClusterTime.FromUtc(Samples.Now));
         Assert.Equal(
             """
             Managers: m1 (leader), m2 (unreachable); none may fail

@@ -3,7 +3,7 @@ using System.Collections.Concurrent;
 namespace Cluster.Cli.Ssh;
 
 /// <summary>Collects what checks find, so that the user can fix all of it before the next attempt. It is thread-safe.</summary>
-internal sealed class Problems(CliContext context)
+internal sealed class HostProblems(CliContext context)
 {
     private readonly ConcurrentQueue<string> _found = new();
 

@@ -62,7 +62,8 @@ internal static class CrashRules
         }
 
         // Programs often exit when their database is gone.
-        IEnumerable<NodeId> lostNodes = situation.FindStoppedNeighbours(service)
+        IEnumerable<NodeId> lostNodes = situation
+            .FindStoppedNeighbours(service)
             .SelectMany(static other => other.LostNodes);
         IEnumerable<string> nodes = situation.Suspect(lostNodes, situation.Known(ProblemKinds.CrashLoop, service.Id));
         IEnumerable<string> memory = looping.Any(static slot => ServiceFacts.IsOutOfMemory(slot.LastEnded))

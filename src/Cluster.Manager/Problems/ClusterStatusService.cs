@@ -83,8 +83,7 @@ internal sealed class ClusterStatusService(
         {
             return DescribeOwnState([], "the leader runs an older version, which does not look for problems");
         }
-        catch (Exception e)
-            when (!ct.IsCancellationRequested && e is OperationCanceledException or RpcException)
+        catch (Exception e) when (!ct.IsCancellationRequested && e is OperationCanceledException or RpcException)
         {
             ProblemRecord loss = QuorumRules.DescribeLoss(leader.Rejection());
             return DescribeOwnState([loss], "without a leader, this is only the last state that this manager knows");

@@ -83,13 +83,24 @@ internal sealed class NodeSampler(NodeQuestions questions, Observed<StoreSnapsho
         IEnumerable<RequestSample> requests =
             from service in sample.Services
             where service.Value.Requests > 0
-            select new RequestSample(service.Key, CountOf(service.Value.Requests, seconds), CountOf(service.Value.Errors, seconds));
-        return new(node, ShareOf(machine.DiskUsedBytes, machine.DiskBytes), ShareOf(machine.Cpus, machine.CpuLimit), [.. requests]);
+            select new RequestSample(
+                service.Key,
+                CountOf(service.Value.Requests, seconds),
+                CountOf(service.Value.Errors, seconds)
+            );
+        return new(
+            node,
+            ShareOf(machine.DiskUsedBytes, machine.DiskBytes),
+            ShareOf(machine.Cpus, machine.CpuLimit),
+            [.. requests]
+        );
     }
 
-    private static long CountOf(double rate, double seconds) => rate > 0 ? (long)Math.Min(Math.Round(rate * seconds), int.MaxValue) : 0;
+    private static long CountOf(double rate, double seconds) =>
+        rate > 0 ? (long)Math.Min(Math.Round(rate * seconds), int.MaxValue) : 0;
 
-    private static double ShareOf(double part, double whole) => part > 0 && part < double.MaxValue ? Math.Min(1, part / whole) : 0;
+    private static double ShareOf(double part, double whole) =>
+        part > 0 && part < double.MaxValue ? Math.Min(1, part / whole) : 0;
 
     private async Task<Round> AskAsync(CancellationToken ct)
     {

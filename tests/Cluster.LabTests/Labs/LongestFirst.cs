@@ -10,6 +10,7 @@ public sealed class LongestFirst : ITestCollectionOrderer
     [
         QuorumLabCollection.Name, StackLabCollection.Name, ManualLabCollection.Name, ReleaseLabCollection.Name, ClientLabCollection.Name,
         Volumes.VolumeLabCollection.Name, Routes.RouteLabCollection.Name, Doctor.DoctorTests.Name, Ssh.SshTests.Collection,
+        Problems.ProblemAlertTests.Name,
         SmallLabCollection.Name, ImageLabCollection.Name, Tour.QuickStartTests.Collection,
     ];
 

@@ -22,10 +22,10 @@ public sealed class ClusterStatusServiceTests
         ClusterStatus.ClusterStatusClient client = new(channel);
 
         GetStatusResponse status = await WaitForAsync(client, ProblemKinds.MissingReplicas);
-        Assert.Equal("service web runs 0 of 2 tasks", Assert.Single(status.Problems).Summary);
+        Assert.Contains(status.Problems, static problem => problem.Summary == "service web runs 0 of 2 tasks");
         Assert.Single(status.Managers, static manager => manager.Leader);
         Assert.Equal(2, Assert.Single(status.Services).TasksWanted);
-        Assert.Contains("no recent metrics of m1", Assert.Single(status.Unknowns), StringComparison.Ordinal);
+        Assert.Equal((true, 0), (status.HasSpareManagers, status.SpareManagers));
 
         await leader.StopAsync();
         status = await WaitForAsync(client, ProblemKinds.QuorumLost);

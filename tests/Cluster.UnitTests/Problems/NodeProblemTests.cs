@@ -212,7 +212,7 @@ public sealed class NodeProblemTests
         RunWithDisk(0.86);
         _scene.AssertAlerts("+disk-filling n1", "-disk-filling n1");
 
-        SetLimits(new() { DiskPercent = 80 });
+        _scene.SetLimits(new() { DiskPercent = 80 });
         RunWithDisk(0.86);
         _scene.AssertAlerts("+disk-filling n1");
     }
@@ -323,7 +323,7 @@ public sealed class NodeProblemTests
     [InlineData(false)]
     public void A_failover_that_lost_writes_is_a_problem_for_a_while(bool hasLost)
     {
-        SetLimits(new() { EventDuration = TimeSpan.FromMinutes(2) });
+        _scene.SetLimits(new() { EventDuration = TimeSpan.FromMinutes(2) });
         VolumeLoss loss = new(_scene.Nodes[1], "n2", Control.Now, Control.Now, "lost-1") { IsNothingLost = !hasLost };
         ChangeVolume(AddVolume(), volume => volume with { Loss = loss });
         _scene.Run(Minute);
@@ -360,11 +360,6 @@ public sealed class NodeProblemTests
         _scene.Disk = share;
         _scene.Run(30);
     }
-
-    private void SetLimits(ProblemLimits limits) =>
-        Control.Do(transaction =>
-            ClusterCommands.Update(transaction, transaction.Cluster!.Meta.Version, new() { ProblemLimits = limits }, [])
-        );
 
     private SecretRecord MarkRestart(NodeId node)
     {

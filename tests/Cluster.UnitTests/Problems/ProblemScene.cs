@@ -107,6 +107,11 @@ internal sealed class ProblemScene
     public void SetAvailability(NodeId id, NodeAvailability availability) =>
         Control.SetNode(id, node => node with { Spec = node.Spec with { Availability = availability } });
 
+    public void SetLimits(ProblemLimits limits) =>
+        Control.Change(transaction =>
+            transaction.Put(transaction.Cluster! with { Spec = new() { ProblemLimits = limits } })
+        );
+
     public void Remove(ServiceId id) =>
         Control.Change(transaction => transaction.Put(transaction.GetService(id)! with { Removing = true }));
 

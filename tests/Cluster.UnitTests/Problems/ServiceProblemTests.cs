@@ -208,7 +208,7 @@ public sealed class ServiceProblemTests
     [InlineData(RestartCondition.None, true, "backup-failed")]
     public void A_failing_job_is_one_problem_until_a_run_succeeds(RestartCondition restart, bool isBackup, string kind)
     {
-        SetOverdueAfter(TimeSpan.FromMinutes(3));
+        _scene.SetLimits(new() { OverdueAfter = TimeSpan.FromMinutes(3) });
         Control.AddService("job", 1, spec =>
             AsJob(spec, "* * * * *", isBackup) with
             {
@@ -229,7 +229,7 @@ public sealed class ServiceProblemTests
     [InlineData(true, "backup-overdue")]
     public void A_job_that_hangs_is_overdue(bool isBackup, string kind)
     {
-        SetOverdueAfter(TimeSpan.FromMinutes(3));
+        _scene.SetLimits(new() { OverdueAfter = TimeSpan.FromMinutes(3) });
         Control.AddService("job", 1, spec => AsJob(spec, "* * * * *", isBackup));
         _scene.Run(3 * Minute);
         _scene.AssertAlerts();
@@ -349,16 +349,6 @@ public sealed class ServiceProblemTests
             Schedule = cron is null ? null : new() { Cron = cron },
             Labels = isBackup ? Labels.Empty.With(BackupJob.ClusterLabel, "1") : Labels.Empty,
         };
-
-    private void SetOverdueAfter(TimeSpan time) =>
-        Control.Change(transaction =>
-            transaction.Put(
-                transaction.Cluster! with
-                {
-                    Spec = new() { ProblemLimits = new() { OverdueAfter = time } },
-                }
-            )
-        );
 
     /// <summary>With the failure action Continue, it gets no test requests.</summary>
     private ServiceId AddSite()

@@ -69,7 +69,6 @@ internal static class NodeRules
             ) with
         {
             Grace = situation.IsInMaintenance(node) ? situation.Limits.MaintenanceTimeout : ObstacleGrace,
-            Causes = [Situation.IdOf(ProblemKinds.DiskFilling, node.Id)],
         };
     }
 

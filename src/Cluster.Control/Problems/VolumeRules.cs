@@ -67,9 +67,15 @@ internal static class VolumeRules
             Grace = grace,
             Causes = [.. involved.SelectMany(CausesOn)],
         };
+    }
 
-        static IEnumerable<string> CausesOn(NodeRecord node) =>
-            [Situation.IdOf(ProblemKinds.NodeDown, node.Id), Situation.IdOf(ProblemKinds.DiskFilling, node.Id)];
+    private static IEnumerable<string> CausesOn(NodeRecord node)
+    {
+        yield return Situation.IdOf(ProblemKinds.NodeDown, node.Id);
+        if (node.Description.IsPoolNearlyFull)
+        {
+            yield return Situation.IdOf(ProblemKinds.DiskFilling, node.Id);
+        }
     }
 
     /// <summary><see cref="ReplicaMonitor"/> judges the age, and <see cref="ReplicaEvents"/> stores its verdict.</summary>

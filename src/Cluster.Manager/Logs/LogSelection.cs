@@ -136,7 +136,8 @@ internal sealed class LogSelection
             throw Replies.Refused(ErrorKind.NotFound, $"task {request.TaskId} not found");
         }
 
-        if (ServiceId.TryParse(request.ServiceId, out ServiceId serviceId) && FindAllowed(view, serviceId) is null)
+        bool isForService = ServiceId.TryParse(request.ServiceId, out ServiceId serviceId) && !serviceId.IsNone;
+        if (isForService && FindAllowed(view, serviceId) is null)
         {
             throw Replies.Refused(ErrorKind.NotFound, $"service {request.ServiceId} not found");
         }

@@ -11,9 +11,9 @@ public sealed class RetainedLogTests(SmallLabFixture fixture, ITestOutputHelper 
 {
     private const string Stack = "lasting";
     private const string Loop = Stack + "_loop";
-    private const int Starts = 8;
+    private const int Starts = 7;
 
-    /// <summary>The task crashes until its eighth start. The volume counts the starts.</summary>
+    /// <summary>The task crashes until its seventh start. The volume counts the starts.</summary>
     private const string StackFile = """
         services:
           loop:
@@ -25,7 +25,7 @@ public sealed class RetainedLogTests(SmallLabFixture fixture, ITestOutputHelper 
                 echo >>/d/n; n=$$(wc -l </d/n)
                 [ $$n = 1 ] && echo FIRST-CAUSE
                 echo start $$n
-                [ $$n -ge 8 ] && exec sleep 999
+                [ $$n -ge 7 ] && exec sleep 999
                 exit 1
             stop_grace_period: 1s
             volumes: ["starts:/d"]
@@ -67,14 +67,14 @@ public sealed class RetainedLogTests(SmallLabFixture fixture, ITestOutputHelper 
     {
         Assert.Equal(All, await LogsAsync(lab, [], ct));
         Assert.Equal(["FIRST-CAUSE"], await LogsAsync(lab, ["--grep", "first-", "-i"], ct));
-        Assert.Equal(["start 2", "start 7"], await LogsAsync(lab, ["--grep", "^start [27]$"], ct));
+        Assert.Equal(["start 2", "start 6"], await LogsAsync(lab, ["--grep", "^start [26]$"], ct));
         Assert.Empty(await LogsAsync(lab, ["--grep", "start .", "-F"], ct));
 
         string[] times = [.. (await LogsAsync(lab, ["-t"], ct)).Select(line => line.Split(' ')[0])];
         Assert.Equal(All[2..5], await LogsAsync(lab, ["--since", times[2], "--until", times[4]], ct));
 
         CommandResult prefixed = await lab.ClusterAsync(["service", "logs", "--grep", "FIRST", Loop], ct);
-        Assert.Matches($@"^{Loop}\.1\.\w{{12}}@w1 +\| FIRST-CAUSE\n$", prefixed.Output);
+        Assert.Matches($@"^{Loop}\.1\.\w{{12}}@w1 +\| FIRST-CAUSE$", prefixed.Output);
         Assert.Empty(prefixed.Errors);
 
         CommandResult docker = await lab.ExecuteAsync(

@@ -99,6 +99,20 @@ public sealed class ClusterLogSearchTests : IAsyncStreamWriter<LogBatch>
         Assert.Equal(warnings, _result.Warnings);
     }
 
+    [Theory]
+    [InlineData(true, "1")]
+    [InlineData(false, "2")]
+    public async Task Searches_one_task_or_by_name_alone(bool isForTask, string text)
+    {
+        AddNode(1, [Lines(1, 1), CaughtUp]);
+        AddNode(2, [Retained(8, 2), CaughtUp]);
+        _request.ServiceId = "";
+        _request.TaskId = isForTask ? new TaskId(1).ToString() : "";
+        _request.Search.Names.Add(isForTask ? [] : (string[])["web"]);
+        await SearchAsync();
+        Assert.Equal(text, Text);
+    }
+
     [Fact]
     public async Task Takes_from_a_node_only_what_it_was_asked_for()
     {

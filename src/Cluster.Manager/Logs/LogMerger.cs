@@ -1,5 +1,6 @@
 using System.Threading.Channels;
 using Cluster.Api.V1;
+using Google.Protobuf.Collections;
 using Task = System.Threading.Tasks.Task;
 
 namespace Cluster.Manager.Logs;
@@ -90,7 +91,7 @@ internal sealed class LogMerger(Func<LogBatch, Task> write)
 
         public int Number => number;
 
-        public IReadOnlyList<LogLine> Lines { get; set; } = [];
+        public RepeatedField<LogLine> Lines { get; set; } = [];
 
         public int Next { get; set; }
     }

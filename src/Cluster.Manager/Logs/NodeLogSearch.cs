@@ -65,7 +65,7 @@ internal sealed class NodeLogSearch(
     {
         try
         {
-            IReadOnlyList<TaskId> tasks = [.. listed.Select(static source => source.TaskId)];
+            TaskId[] tasks = [.. listed.Select(static source => source.TaskId)];
             TimeSpan pause = FirstPause;
             while (true)
             {
@@ -103,7 +103,7 @@ internal sealed class NodeLogSearch(
     private bool IsUnfinished(TaskId id) =>
         context.Committed.Current.GetTask(id) is { } task && !task.Status.State.IsTerminal();
 
-    private NodeLogQuery QueryFor(IReadOnlyList<TaskId> tasks)
+    private NodeLogQuery QueryFor(TaskId[] tasks)
     {
         NodeLogQuery query = context.Selection.Query.Clone();
         query.TaskIds.Add(tasks.Select(static task => task.ToString()));

@@ -153,6 +153,8 @@ internal static partial class DaemonProgram
 
         DockerServers docker = new(node.LocalSocketPath, options.StateDirectory, node.GiveSocket + mounted.Renew, roles, time, loggers);
         DashboardServers dashboard = new(node.LocalSocketPath, roles, time, loggers);
+        await using Dashboard.Server.Routes.RoutedDashboard routed = dashboard.CreateRouted(Path.Combine(options.RunDirectory, "dashboard.sock"));
+        roles.OpenDashboardAsync = routed.ConnectAsync;
         using NodeMetrics metrics =
             new(host, roles, containers, docker.Connections, Version, time, loggers.CreateLogger<NodeMetrics>())
         {
@@ -170,6 +172,7 @@ internal static partial class DaemonProgram
             ServeAsync("--docker-socket", options.DockerSocket ?? "", docker.RunSocketAsync),
             ServeAsync("--docker-addr", options.DockerAddress, docker.RunTlsAsync),
             ServeAsync("--dashboard-addr", options.DashboardAddress, dashboard.RunAsync),
+            ServeAsync("the dashboard's route at", Path.Combine(options.RunDirectory, Model.Login.DashboardRoute.RelaySocket), dashboard.RelayAsync),
             ServeAsync("--git-webhook-addr", options.WebhookAddress, new Git.WebhookServer(roles, time).RunAsync),
             ServeAsync("--metrics-addr", options.MetricsAddress, (address, token) => MetricsServer.RunAsync(address, metrics, roles, token)),
         ];

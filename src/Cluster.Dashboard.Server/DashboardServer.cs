@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Security;
+using System.Net.Sockets;
 using Cluster.Model.Ids;
 using Cluster.Rpc.Server.Listening;
 using Microsoft.AspNetCore.Builder;
@@ -13,7 +14,7 @@ using Microsoft.Extensions.Logging;
 namespace Cluster.Dashboard.Server;
 
 /// <summary>
-/// Serves the dashboard over TLS to users with certificates. Each user can see and change what their role allows.
+/// Serves the dashboard over TLS to users with certificates or sessions. Each user can see and change what their role allows.
 /// </summary>
 public sealed partial class DashboardServer : IAsyncDisposable
 {
@@ -28,11 +29,23 @@ public sealed partial class DashboardServer : IAsyncDisposable
         _options = options;
         ClientConnectionLimit guests = new();
         WebApplicationBuilder builder = EmbeddedServer.CreateBuilderForClients();
+        if (options.Address is UnixDomainSocketEndPoint)
+        {
+            builder.WebHost.UseSockets(static sockets => sockets.CreateBoundListenSocket =
+                static path => UnixListener.Bind(path.ToString()!, UnixFileMode.UserRead | UnixFileMode.UserWrite));
+        }
+
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
+            if (options.Address is not IPEndPoint address)
+            {
+                new Routes.RelayedListener(options, guests).AddTo(kestrel);
+                return;
+            }
+
             // Over HTTP/1, browsers open at most six connections, and each page holds one or two.
             new ClientListener<DashboardClient>(
-                options.Address, HttpProtocols.Http1AndHttp2, options.CertificateAsync,
+                address, HttpProtocols.Http1AndHttp2, options.CertificateAsync,
                 (remote, shown) => new DashboardClient(shown, remote, guests, options), Timeout, options.TimeProvider)
                 .AddTo(kestrel);
         });
@@ -52,7 +65,7 @@ public sealed partial class DashboardServer : IAsyncDisposable
     public async Task StartAsync(CancellationToken ct)
     {
         await _application.StartAsync(ct);
-        LogListening(_options.Logger, _options.Address.ToString());
+        if (_options.Address is IPEndPoint address) LogListening(_options.Logger, address.ToString());
     }
 
     public ValueTask DisposeAsync() => _application.DisposeAsync();
@@ -84,7 +97,8 @@ public sealed partial class DashboardServer : IAsyncDisposable
 
 public sealed record DashboardOptions
 {
-    public required IPEndPoint Address { get; init; }
+    /// <summary>A TCP address, or the Unix socket for the connections of the dashboard's route.</summary>
+    public required EndPoint Address { get; init; }
 
     /// <summary>
     /// Returns the certificate for a browser that reached this local address. Null if no client can be served now; the

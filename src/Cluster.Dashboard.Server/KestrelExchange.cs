@@ -1,4 +1,6 @@
 using System.Net;
+using System.Text;
+using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
 
@@ -14,6 +16,9 @@ internal sealed class KestrelExchange(HttpContext http) : PageExchange
     public override string? Header(string name) => http.Request.Headers.TryGetValue(name, out StringValues value) ? value.ToString() : null;
 
     public override string? Query(string name) => http.Request.Query.TryGetValue(name, out StringValues value) ? value.ToString() : null;
+
+    public Task SendJsonAsync(JsonObject body, CancellationToken ct) =>
+        SendAsync(HttpStatusCode.OK, "application/json", Encoding.UTF8.GetBytes(body.ToJsonString()), ct);
 
     protected override void Begin(HttpStatusCode status, string type, int? length, IEnumerable<KeyValuePair<string, string>> headers)
     {

@@ -33,6 +33,7 @@ internal static class PageActions
         "end-silence" => AlertsPage.EndSilenceAsync,
         "revoke-identity" => IdentitiesPage.RevokeAsync,
         "unblock-logins" => IdentitiesPage.UnblockAsync,
+        "login-link" => Login.LoginLinkAction.CreateAsync,
         "check" => StackEditor.CheckAsync,
         "deploy" => StackEditor.DeployAsync,
         "rollback-stack" => static (daemon, given, ct) => Silently(

@@ -170,7 +170,7 @@ internal sealed record PageFile(string Type, byte[] Content)
 /// certificate, but cannot read the response. It may only link to the page, because other requests cause work. A change
 /// requires what such a site cannot supply: this origin, and a content type that needs a CORS preflight.
 /// </summary>
-internal static class PageOrigin
+public static class PageOrigin
 {
     public const string ContentType = "application/json";
 

@@ -143,6 +143,7 @@ public sealed partial class ManagerRole
         _csi = new CsiCallRunner(_control, nodeExec, options.TimeProvider, options.Loggers.CreateLogger<CsiCallRunner>());
         _git = new GitSyncRunner(_control, options.Git, options.NodeId, ids, options.TimeProvider, options.Loggers.CreateLogger<GitSyncRunner>());
         _webhooks = new GitWebhooks(_control, _git, leader);
+        _dashboardRoute = new Login.DashboardRouteService(_control, options.OpenDashboardAsync);
         _images = new ImageCopier(_control, nodeExec, options.TimeProvider, options.Loggers.CreateLogger<ImageCopier>());
         WatchService watch = new(_control, formerNodes, options.TimeProvider);
         HealthService health = new(_control);
@@ -170,6 +171,7 @@ public sealed partial class ManagerRole
                 Watch.BindService(watch),
                 RouteControl.BindService(new RouteControlService(_control, _sites, proxies, authorizer)),
                 Alerting.BindService(new AlertingService(_control, _alerts, authorizer, ids)),
+                Logins.BindService(new Login.LoginsService(new(_control, issuer, options.TimeProvider), authorizer, audit)),
                 CsiVolumes.BindService(new CsiVolumesService(_control, authorizer, ids)),
                 GitStacks.BindService(new GitStacksService(_control, _git, authorizer, ids)),
                 V1.Identities.BindService(new IdentitiesService(_control, authorizer, identityWriter, options.TimeProvider)),
@@ -196,7 +198,7 @@ public sealed partial class ManagerRole
                 RaftPeers.BindService(new PeerService(_snapshotReceiver)),
                 .. options.ImageServices,
             ],
-            Protocols = [new PeerStreamService(admission, _raft, options.TimeProvider).Protocol],
+            Protocols = [new PeerStreamService(admission, _raft, options.TimeProvider).Protocol, _dashboardRoute.Protocol],
             PrepareAuthorization = authorizer.PrepareAsync,
             Authorize = authorizer.Authorize,
             IsKnown = authorizer.IsKnown,

@@ -43,6 +43,7 @@ public sealed partial class ManagerRole : IAsyncDisposable
     private readonly CsiCallRunner _csi;
     private readonly GitSyncRunner _git;
     private readonly GitWebhooks _webhooks;
+    private readonly Login.DashboardRouteService _dashboardRoute;
     private readonly Images.ImageCopier _images;
     private readonly NodeReports _reports;
     private readonly SessionReporter _sessions;
@@ -109,6 +110,9 @@ public sealed partial class ManagerRole : IAsyncDisposable
     /// any thread.
     /// </summary>
     public Task<Result<ImmutableArray<ImmutableArray<byte>>>> CertifyItselfAsync(CancellationToken ct) => _own.IssueAsync(ct);
+
+    /// <summary>Returns the certificate of the dashboard's route, or null if there is none. Safe on any thread.</summary>
+    public SslStreamCertificateContext? FindDashboardCertificate() => _dashboardRoute.FindCertificate();
 
     /// <summary>Verifies a Git server's webhook, and has the leader poll. Safe on any thread.</summary>
     public Task<(int Status, string Text)> RespondToWebhookAsync(Microsoft.AspNetCore.Http.HttpRequest request, CancellationToken ct) =>

@@ -31,4 +31,5 @@ public enum Table
     RevokedNames,
     AuditEntries,
     RemovedNodes,
+    LoginTickets,
 }

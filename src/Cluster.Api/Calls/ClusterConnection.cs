@@ -21,6 +21,8 @@ public abstract class ClusterConnection(TimeProvider time, IIdSource ids) : IDis
 
     public RouteControl.RouteControlClient Routes => new(Channel);
 
+    public Logins.LoginsClient Logins => new(Channel);
+
     public VolumeData.VolumeDataClient VolumeData => new(Channel);
 
     public Control.ControlClient Control => new(Channel);

@@ -78,15 +78,22 @@ public static class RouteCodec
         FieldReader.List(proto.Routes, "routes", ToModel)) { Wakes = proto.Wakes };
 
     /// <summary>Leaves out the keys.</summary>
-    public static V1.RouteConfig ToPublicProto(this RouteSettings model) => new()
+    public static V1.RouteConfig ToPublicProto(this RouteSettings model)
     {
-        AcmeServer = model.AcmeServer,
-        AcmeEmail = model.AcmeEmail,
-        AcmeRoots = model.AcmeRoots,
-        Challenge = (V1.RouteChallenge)model.Challenge,
-        TraefikLabels = model.ReadsTraefikLabels,
-        SiteRoot = model.SiteRoot,
-    };
+        V1.RouteConfig proto = new()
+        {
+            AcmeServer = model.AcmeServer,
+            AcmeEmail = model.AcmeEmail,
+            AcmeRoots = model.AcmeRoots,
+            Challenge = (V1.RouteChallenge)model.Challenge,
+            TraefikLabels = model.ReadsTraefikLabels,
+            SiteRoot = model.SiteRoot,
+        };
+
+        // An empty optional field would be stored, and feature level 2 does not have this one.
+        if (model.DashboardHost.Length > 0) proto.DashboardHost = model.DashboardHost;
+        return proto;
+    }
 
     /// <summary>Returns the settings with those that a user can set and the message contains.</summary>
     public static RouteSettings With(this RouteSettings model, V1.RouteConfig proto) => model with
@@ -96,6 +103,7 @@ public static class RouteCodec
         AcmeRoots = proto.HasAcmeRoots ? proto.AcmeRoots : model.AcmeRoots,
         Challenge = proto.HasChallenge ? (AcmeChallenge)proto.Challenge : model.Challenge,
         ReadsTraefikLabels = proto.HasTraefikLabels ? proto.TraefikLabels : model.ReadsTraefikLabels,
+        DashboardHost = proto.HasDashboardHost ? proto.DashboardHost : model.DashboardHost,
     };
 
     internal static Storage.Sites? ToStorageProto(this RouteSettings model) => model == RouteSettings.Default

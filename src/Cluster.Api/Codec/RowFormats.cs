@@ -1,6 +1,7 @@
 using Cluster.Model.Audit;
 using Cluster.Model.Csi;
 using Cluster.Model.Identities;
+using Cluster.Model.Login;
 using Cluster.Model.Problems;
 using Cluster.Model.Volumes;
 using Case = Cluster.Api.Storage.Row.RowOneofCase;
@@ -180,6 +181,14 @@ internal static class RowFormats
             ReadKey = static proto => FieldReader.RequiredId<AuditEntryId>(proto.Id, "id"),
         },
         LogCodec.RemovedNodeFormat,
+        new RowFormat<LoginTicketId, LoginTicket, V1.LoginTicket>(
+            Case.LoginTicket, "login_ticket", static proto => new() { LoginTicket = proto }, static row => row.LoginTicket)
+        {
+            WriteRow = LoginCodec.ToProto,
+            ReadRow = LoginCodec.ToModel,
+            WriteKey = static id => new() { Id = id.ToString() },
+            ReadKey = static proto => FieldReader.RequiredId<LoginTicketId>(proto.Id, "id"),
+        },
     ];
 
     private static readonly Dictionary<Type, RowFormat> ByRow = All.ToDictionary(static format => format.RowType);

@@ -101,6 +101,9 @@ public sealed record ManagerRoleOptions
     /// <summary>Null if this manager runs outside a daemon. It then syncs no stack with Git.</summary>
     public GitSyncOptions? Git { get; init; }
 
+    /// <summary>Connects to the server for the dashboard's route. Null if this manager runs outside a daemon.</summary>
+    public Func<CancellationToken, Task<Stream>>? OpenDashboardAsync { get; init; }
+
     public TimeProvider TimeProvider { get; init; } = TimeProvider.System;
 
     public ILoggerFactory Loggers { get; init; } = NullLoggerFactory.Instance;

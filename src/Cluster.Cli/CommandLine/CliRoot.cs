@@ -134,6 +134,9 @@ internal sealed class CliRoot(CliContext context, string? typedWord)
             new CertIssueCommand(context), new CertListCommand(context), new CertUpdateCommand(context), new CertRevokeCommand(context),
             new CertUnblockCommand(context), new CertWhoamiCommand(context),
         ]),
+        Noun("auth", "Manage logins: OpenID Connect providers, their rules, and one-time links", () => Login.AuthCommands.Create(context)),
+        new Login.LoginCommand(context),
+        new Login.LogoutCommand(context),
         Noun("context", "Manage contexts: saved connections to other clusters", () =>
             [new ContextCreateCommand(context), new ContextListCommand(context), new ContextUseCommand(context), new ContextRemoveCommand(context)]),
         Noun("debug", "Show internal state for troubleshooting", () =>

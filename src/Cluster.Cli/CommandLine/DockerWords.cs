@@ -19,8 +19,6 @@ internal static class DockerWords
         ["pull"] = "cluster image pull",
         ["push"] = "cluster image push",
         ["tag"] = "cluster image tag",
-        ["login"] = "cluster registry login",
-        ["logout"] = "cluster registry logout",
         ["rmi"] = "cluster image rm",
         ["load"] = "cluster image load",
         ["save"] = "cluster image save",

@@ -188,6 +188,7 @@ internal sealed class DaemonConnection : ClusterConnection
         RpcClientTls tls;
         try
         {
+            if (identity.WhyLoginEnded(_contextName, context.Time) is { } ended) throw new CliException(ended);
             tls = identity.ToTls(context.Time, reason => _distrust = reason);
             Person = identity.Person;
         }

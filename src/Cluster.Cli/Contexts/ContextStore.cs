@@ -85,6 +85,20 @@ internal sealed class ContextStore(Func<string, string?> environment)
         await bundle.WriteAsync(PathOf(name));
     }
 
+    /// <summary>Returns null unless the context is from <c>cluster login</c>.</summary>
+    public IdentityBundle? FindLogin(string name) =>
+        IsName(name) && !IsSsh(name) && Has(name) && Load(name) is { Login: not Login.LoginState.None } identity ? identity : null;
+
+    /// <summary>Checks that a login can be saved under the name. It never replaces another kind of context.</summary>
+    public void PrepareLogin(string name)
+    {
+        if (Has(name) && FindLogin(name) is null)
+            throw new CliException($"context {name} is not from 'cluster login': choose another name with --name");
+        CreateDirectory();
+    }
+
+    public Task ReplaceAsync(string name, IdentityBundle bundle) => bundle.WriteAsync(PathOf(name));
+
     public void Use(string name)
     {
         if (name == Default)

@@ -3,6 +3,7 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Cluster.Cli.Login;
 using Cluster.Model.Certificates;
 using Cluster.Rpc;
 
@@ -15,7 +16,12 @@ namespace Cluster.Cli.Contexts;
 internal sealed record IdentityBundle(IReadOnlyList<string> Managers, string CertificatePem, string KeyPem, IReadOnlyList<string> RootsPem)
 {
     private const string ManagersPrefix = "# managers: ";
+    private const string LoginPrefix = "# login: ";
     private const string CertificateLabel = "CERTIFICATE";
+
+    public LoginState Login { get; init; }
+
+    public DateTime ExpiresUtc => X509Certificate2.CreateFromPem(CertificatePem).NotAfter.ToUniversalTime();
 
     public UserIdentity Person => UserIdentity.TryRead(X509Certificate2.CreateFromPem(CertificatePem))
         ?? throw new CliException("the identity's certificate is not a user certificate");
@@ -45,12 +51,25 @@ internal sealed record IdentityBundle(IReadOnlyList<string> Managers, string Cer
             managers[ManagersPrefix.Length..].Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries),
             certificates[0],
             key,
-            certificates[1..]);
+            certificates[1..])
+        {
+            Login = Enum.GetValues<LoginState>().FirstOrDefault(state => text.Contains($"{LoginPrefix}{state}", StringComparison.Ordinal)),
+        };
     }
+
+    /// <summary>Returns null unless the identity is from a login that has expired, or whose user has logged out.</summary>
+    public string? WhyLoginEnded(string context, TimeProvider time) => Login switch
+    {
+        LoginState.LoggedOut => $"you have logged out of context {context}: run 'cluster login'",
+        LoginState.LoggedIn when time.GetUtcNow().UtcDateTime > ExpiresUtc =>
+            $"your session in context {context} expired at {ExpiresUtc:u}: run 'cluster login'",
+        _ => null,
+    };
 
     public Task WriteAsync(string path)
     {
         string text = $"{ManagersPrefix}{string.Join(",", Managers)}\n{CertificatePem}\n{KeyPem}\n{string.Join('\n', RootsPem)}\n";
+        if (Login != LoginState.None) text += $"{LoginPrefix}{Login}\n";
         return WholeFile.WriteAsync(path, replaces: true, WholeFile.Private, file => file.WriteAsync(Encoding.ASCII.GetBytes(text)).AsTask());
     }
 

@@ -11,7 +11,7 @@ internal sealed class RouteConfigCommand : CliCommand
 
     private static readonly string[] Challenges = ["auto", "http", "tls-alpn", "dns"];
 
-    private readonly Option<string> _server, _email, _roots, _challenge;
+    private readonly Option<string> _server, _email, _roots, _challenge, _dashboard;
     private readonly Option<bool> _labels, _root;
 
     public RouteConfigCommand(CliContext context)
@@ -29,6 +29,7 @@ internal sealed class RouteConfigCommand : CliCommand
         _challenge.AcceptOnlyFromAmong(Challenges);
         _labels = Switch(
             "--traefik-labels", "Create routes from the traefik.* labels of services; --traefik-labels=false disables this");
+        _dashboard = Text("--dashboard", "Serve the dashboard at this host name, such as cluster.example.com, on port 443 of every node; or off");
         _root = Switch("--print-root", "Print only the root certificate of the cluster's internal CA for routes (PEM)");
     }
 
@@ -39,6 +40,8 @@ internal sealed class RouteConfigCommand : CliCommand
             ? await daemon.ChangeAsync(
                 _ => daemon.Routes.UpdateRouteSettingsAsync(new() { Config = change }, daemon.Soon(ct)), ct)
             : (await daemon.CallAsync(() => daemon.Routes.ListRoutesAsync(new(), daemon.Soon(ct)))).Config;
+        if (change.DashboardHost.Length > 0 && config.DashboardHost.Length == 0)
+            throw new CliException(Model.FeatureLevels.TooLow("the dashboard cannot have a route").Message);
         if (change.TraefikLabels) await TraefikStacks.WarnOfAllAsync(daemon, Context, ct);
         if (flags.GetValue(_root))
         {
@@ -52,6 +55,7 @@ internal sealed class RouteConfigCommand : CliCommand
         if (config.AcmeEmail.Length > 0) await Output.WriteLineAsync($"ACME email:      {config.AcmeEmail}");
         await Output.WriteLineAsync($"ACME challenge:  {Challenges.ElementAtOrDefault((int)config.Challenge)}");
         await Output.WriteLineAsync($"Traefik labels:  {(config.TraefikLabels ? "on" : "off")}");
+        if (config.DashboardHost.Length > 0) await Output.WriteLineAsync($"Dashboard:       https://{config.DashboardHost}");
     }
 
     private async Task<RouteConfig> ReadChangeAsync(ParseResult flags, CancellationToken ct)
@@ -68,6 +72,7 @@ internal sealed class RouteConfigCommand : CliCommand
             };
         }
 
+        if (flags.GetValue(_dashboard) is { } host) change.DashboardHost = host == "off" ? "" : host.ToLowerInvariant();
         if (flags.GetValue(_email) is { } email) change.AcmeEmail = email;
         if (flags.GetValue(_challenge) is { } challenge)
             change.Challenge = (RouteChallenge)Array.IndexOf(Challenges, challenge);

@@ -45,9 +45,10 @@ public static class IdentityRules
                 + $"perhaps because it was restored from an older backup: {Advice}";
         }
 
+        string next = record is { IsLogin: true } ? "log in again ('cluster login')" : Advice;
         return RevocationOf(view, user.Name, record) is null
             ? null
-            : $"the certificate of user {user.Name} was revoked: {Advice}";
+            : $"the certificate of user {user.Name} was revoked: {next}";
     }
 
     /// <summary>Returns null unless an administrator has revoked the name, or a name that the account has used.</summary>

@@ -35,7 +35,7 @@ public static class RevocationCommands
             return TooLow;
         }
 
-        if (UserIdentity.CheckName(name) is { } invalid)
+        if (UserIdentity.CheckAnyName(name) is { } invalid)
         {
             return invalid;
         }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Cluster.Control.Allocator;
 using Cluster.Control.Api;
+using Cluster.Model.Login;
 using Cluster.Model.Routes;
 using Cluster.Model.Routes.Traefik;
 
@@ -19,7 +20,7 @@ public static class RouteCommands
     /// Returns the routes in effect. An automatic rollback can bring back a conflict; the older service wins.
     /// </summary>
     public static RouteTable TableOf(StoreView view) =>
-        RouteTable.Of(Candidates(view), SettingsOf(view).ReadsTraefikLabels);
+        RouteTable.Of(Candidates(view), SettingsOf(view).ReadsTraefikLabels).WithDashboard(SettingsOf(view).DashboardHost);
 
     public static Result<RouteSettings> Configure(
         WorkingTransaction transaction, Func<RouteSettings, RouteSettings> change)
@@ -29,6 +30,8 @@ public static class RouteCommands
         if (settings == cluster.Routes) return settings;
         if (cluster.FeatureLevel < FeatureLevels.Second) return TooOld;
         if (Validate(settings) is { } problem) return ClusterError.Invalid(problem);
+        bool hasNewDashboardHost = settings.DashboardHost.Length > 0 && settings.DashboardHost != cluster.Routes.DashboardHost;
+        if (hasNewDashboardHost && Login.DashboardRouteChecks.Check(transaction, settings.DashboardHost) is { } unfit) return unfit;
         if (settings.ReadsTraefikLabels && !cluster.Routes.ReadsTraefikLabels)
         {
             RouteTable table = RouteTable.Of(Candidates(transaction, readsLabels: true), readsLabels: true);
@@ -98,7 +101,7 @@ internal static class RouteChecks
         if (!isRouted && spec.Ports.IsEmpty) return null;
         List<(ServiceId Id, ServiceSpec Spec)> services = RouteCommands.Candidates(view);
         services.RemoveAll(other => other.Spec.Name == spec.Name);
-        RouteTable table = RouteTable.Of([.. services, (default, spec)], readsLabels);
+        RouteTable table = RouteTable.Of([.. services, (default, spec)], readsLabels).WithDashboard(RouteCommands.SettingsOf(view).DashboardHost);
         if (PortsOf(spec, table) is { } taken) return taken;
         if (!isRouted) return null;
 
@@ -142,6 +145,9 @@ internal static class RouteChecks
 
     private static string? ProblemOf(StoreView view, ServiceSpec spec, RouteSpec route, RouteTable table)
     {
+        if (route.Host.Length > 0 && route.Host == RouteCommands.SettingsOf(view).DashboardHost)
+            return "has the dashboard's host name: use another one";
+
         // Many stacks for Traefik bring the same redirect to HTTPS; it does not matter whose is used.
         bool IsRival(RouteSpec other) =>
             route.ConflictsWith(other) && !(route.Redirect == RouteSpec.ToHttps && other.Redirect == RouteSpec.ToHttps);

@@ -34,6 +34,9 @@ internal sealed class DaemonRoles(
     /// <summary>The services that a manager also serves on its port. Set before any role starts.</summary>
     public IReadOnlyList<Grpc.Core.ServerServiceDefinition> ImageServices { get; set; } = [];
 
+    /// <summary>Connects to the server for the dashboard's route. Set before any role starts.</summary>
+    public Func<CancellationToken, Task<Stream>>? OpenDashboardAsync { get; set; }
+
     public async Task<Result<BootstrapState>> BootstrapAsync(BootstrapRequest request, CancellationToken ct)
     {
         if (request.Spec.EncryptsTraffic && network.Encryption.Obstacle is { Length: > 0 } obstacle)
@@ -84,6 +87,7 @@ internal sealed class DaemonRoles(
                 UseLogins = RequestLogins.Use,
                 ElectionTimeout = options.ElectionTimeout,
                 DnsHook = options.DnsHook,
+                OpenDashboardAsync = OpenDashboardAsync,
                 Git = new GitSyncOptions(
                     Path.Combine(options.StateDirectory, "git"), Path.Combine(options.RunDirectory, "git"),
                     Path.Combine(AppContext.BaseDirectory, "cluster"), Path.Combine(options.RunDirectory, "clusterd.sock")),

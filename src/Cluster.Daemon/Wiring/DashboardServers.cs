@@ -1,5 +1,7 @@
 using System.Net;
+using System.Net.Sockets;
 using Cluster.Dashboard.Server;
+using Cluster.Dashboard.Server.Routes;
 using Cluster.Manager.EventLoop;
 using Microsoft.Extensions.Logging;
 
@@ -28,4 +30,19 @@ internal sealed class DashboardServers(string nodeSocket, DaemonRoles roles, Tim
         });
         await server.RunAsync(ct);
     }
+
+    /// <summary>Creates the server that responds to the dashboard's route while the node is a manager.</summary>
+    public RoutedDashboard CreateRouted(string socketPath) => new(new DashboardOptions
+    {
+        Address = new UnixDomainSocketEndPoint(socketPath),
+        CertificateAsync = (_, _) => Task.FromResult(roles.Manager?.FindDashboardCertificate()),
+        NodeSocketPath = nodeSocket,
+        Ids = new SystemIds(),
+        TimeProvider = time,
+        Logger = _logger,
+    });
+
+    /// <summary>Relays the connections of the dashboard's route from this node's proxy to a manager.</summary>
+    public Task RelayAsync(string socketPath, CancellationToken ct) =>
+        new DashboardRelay(() => roles.Agent?.DashboardTargets, time).RunAsync(socketPath, ct);
 }

@@ -39,6 +39,7 @@ internal sealed class RunningAgent : IAgentRole
     private readonly CsiNode _csi;
     private readonly KnownImages _images;
     private readonly DispatcherClient _dispatcher;
+    private readonly RpcClientTls _tls;
     private readonly CancellationTokenSource _stopping = new();
 
     public RunningAgent(
@@ -73,6 +74,7 @@ internal sealed class RunningAgent : IAgentRole
         });
         _images = new KnownImages(engine.Images, engine.NeededImages, timeProvider);
         _dispatcher = dispatcher;
+        _tls = settings.Tls;
         Cluster.Volumes.Pool.PoolAlarm poolAlarm = new();
         _csi = new CsiNode(Path.Combine(options.RunDirectory, "csi"), new CsiMounts(), timeProvider, loggers.CreateLogger<CsiNode>());
         _host = new AgentHost(new AgentHostOptions
@@ -153,6 +155,8 @@ internal sealed class RunningAgent : IAgentRole
     public Task Completion { get; }
 
     public string? ConnectedManager => _host.ConnectedManager;
+
+    public Dashboard.Server.Routes.RelayTargets DashboardTargets => new([.. _dispatcher.Managers], _tls);
 
     public bool IsMovingVolumes => _host.IsMovingVolumes;
 

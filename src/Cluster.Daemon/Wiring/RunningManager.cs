@@ -31,6 +31,8 @@ internal sealed class RunningManager(ManagerRole role) : IManagerRole
     public Task<Api.V1.ResolvedImage?> FindNewestImageAsync(Model.Parsing.ImageReference image, CancellationToken ct) =>
         role.FindNewestImageAsync(image, ct);
 
+    public SslStreamCertificateContext? FindDashboardCertificate() => role.FindDashboardCertificate();
+
     public IReadOnlyList<ScrapedNode> ListNodes() => role.ListNodes();
 
     public Task<(int Status, string Text)> RespondToWebhookAsync(Microsoft.AspNetCore.Http.HttpRequest request, CancellationToken ct) =>

@@ -7,6 +7,7 @@ import {language, languages, preference, t, tn} from './language.js';
 import './overview.js';
 import {choice, gone, icon} from './parts.js';
 import {openProblems} from './problems.js';
+import {logOutButton} from './session.js';
 import {mark, nothing, number} from './text.js';
 
 /** Each place has a path, a name, a view for its list, and perhaps a view for one of its objects. */
@@ -167,6 +168,7 @@ class ClusterApp extends View {
     return h('div', {class: 'settings'},
       cluster.isLoaded && h('p', {key: 'viewer'}, h('strong', null, name), ` · ${roles[role]}`,
         !mayChange && h('span', {class: 'quiet'}, t('{name} has read-only access', {name}))),
+      logOutButton(),
       h('p', {key: 'link', class: 'quiet'},
         cluster.trouble ? [mark('bad'), t('Not connected')] : cluster.isLoaded && [mark('up'), t('Live')]),
       h('div', {key: 'choices'},

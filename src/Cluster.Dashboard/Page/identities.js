@@ -5,6 +5,7 @@ import {who} from './changes.js';
 import {cluster, detail, redraw, View} from './cluster.js';
 import {h} from './dom.js';
 import {t, tn} from './language.js';
+import {loginLinkButton} from './login-link.js';
 import {card, choice, filter, gone, loaded, memory, table, title} from './parts.js';
 import {code, moment, nothing, quiet, state, tag, when} from './text.js';
 
@@ -122,7 +123,7 @@ class IdentitiesView extends View {
     const list = detail('identities', '', {version, every});
     const names = [...list.value?.identities ?? [], ...list.value?.blocked ?? []].map(one => one.name);
     return h('article', null,
-      title(t('Identities'), {actions: [search.field]}),
+      title(t('Identities'), {actions: [search.field, loginLinkButton()]}),
       loaded(list, value => identityCards(value, search)),
       auditCard(names));
   }

@@ -19,6 +19,7 @@ internal readonly record struct MethodRule(Access Access, bool IsLeaderOnly = fa
             ImageRelay.Descriptor, LogRelay.Descriptor, V1.Logs.Descriptor, Managers.Descriptor, RaftPeers.Descriptor, V1.Usage.Descriptor,
             VolumeData.Descriptor, VolumeRelay.Descriptor,
             RouteControl.Descriptor,
+            Logins.Descriptor,
             Watch.Descriptor,
             Alerting.Descriptor,
             CsiVolumes.Descriptor,
@@ -32,6 +33,7 @@ internal readonly record struct MethodRule(Access Access, bool IsLeaderOnly = fa
         select KeyValuePair.Create($"/{service.FullName}/{method.Name}", rule))
     {
         [PeerStreams.Method] = new(Access.Peer),
+        [Login.DashboardRouteService.Method] = new(Access.Node),
 
         // A probe has no certificate, but a client that keeps a stream open must have one.
         ["/grpc.health.v1.Health/Check"] = new(Access.Anyone),

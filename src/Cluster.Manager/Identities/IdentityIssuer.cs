@@ -44,7 +44,7 @@ internal sealed class IdentityIssuer(ManagerEventLoop control, CertificateSigner
             CheckEnd(record.ExpiresAt, request.LatestEnd);
             if (IdentityRules.AreRecorded(view))
             {
-                await writer.StoreAsync(record, request.Address, ct);
+                await (request.StoreAsync?.Invoke(record) ?? writer.StoreAsync(record, request.Address, ct));
             }
 
             return new IssuedIdentity(record, ResponseOf(view, cluster, issued));
@@ -52,7 +52,7 @@ internal sealed class IdentityIssuer(ManagerEventLoop control, CertificateSigner
 
     private static ClusterError? Check(StoreSnapshot view, IdentityRequest request)
     {
-        if ((UserIdentity.CheckName(request.Name) ?? request.Scope?.Validate()) is { } invalid)
+        if ((UserIdentity.CheckAnyName(request.Name) ?? request.Scope?.Validate()) is { } invalid)
         {
             return invalid;
         }
@@ -159,6 +159,9 @@ internal sealed record IdentityRequest
 
     /// <summary>The client's address, for the audit trail.</summary>
     public IPAddress? Address { get; init; }
+
+    /// <summary>Commits the record in place of the usual writer, for a login that uses up its proof in the same change.</summary>
+    public Func<IdentityRecord, Task>? StoreAsync { get; init; }
 }
 
 /// <param name="Record">The record, without the metadata that the store adds.</param>

@@ -77,6 +77,9 @@ internal sealed partial class CertificateManager(
     {
         if (view.Cluster is not { Routes: var settings } cluster) return false;
         string[] hosts = [.. RouteCommands.TableOf(view).CertifiedHosts];
+
+        // Only managers use the dashboard's certificate, so it is not among those that nodes get.
+        if (settings.DashboardHost.Length > 0) hosts = [.. hosts, settings.DashboardHost];
         DateTimeOffset now = time.GetUtcNow();
         if (settings.SiteRoot.Length == 0)
         {

@@ -4,6 +4,7 @@ using Cluster.Control.Routes;
 using Cluster.Manager.Api;
 using Cluster.Manager.Authorization;
 using Cluster.Manager.EventLoop;
+using Cluster.Model.Login;
 using Cluster.Model.Objects;
 using Cluster.Model.Routes;
 using Cluster.Model.States;
@@ -25,7 +26,11 @@ internal sealed class RouteControlService(
         V1.ListRoutesResponse response = new()
         {
             Config = RouteCommands.SettingsOf(view).ToPublicProto(),
-            Routes = { table.Services.SelectMany(service => Describe(view, table, service)) },
+            Routes =
+            {
+                table.Services.SelectMany(
+                    service => service.Id == DashboardRoute.Id ? [DescribeDashboard(view, table)] : Describe(view, table, service)),
+            },
             Notes = { table.Notes.Select(
                 static note => new V1.RouteRemark { Service = note.Service, Text = note.Text }) },
             NodeAddresses =
@@ -68,6 +73,21 @@ internal sealed class RouteControlService(
             if (route.EndsTls) AddCertificate(listed, view, table, route.Host);
             yield return listed;
         }
+    }
+
+    /// <summary>Its tasks are the managers.</summary>
+    private V1.ListedRoute DescribeDashboard(StoreSnapshot view, RouteTable table)
+    {
+        string host = RouteCommands.SettingsOf(view).DashboardHost;
+        V1.ListedRoute listed = new()
+        {
+            Route = (DashboardRoute.RouteOf(host) with { Tls = RouteTls.Required }).ToProto(),
+            Service = DashboardRoute.ServiceName,
+            HealthyTasks = view.Managers.Count(static node => node.Status.State != NodeState.Down),
+            Tasks = view.Managers.Count(),
+        };
+        AddCertificate(listed, view, table, host);
+        return listed;
     }
 
     private void AddCertificate(V1.ListedRoute listed, StoreSnapshot view, RouteTable table, string host)

@@ -45,6 +45,9 @@ public sealed record UserIdentity(ClusterId ClusterId, string Name, UserRole Rol
                 $"name: '{name}' is not a valid user name; you can use 1-{MaxNameLength} letters, digits, '.', '_', '-' and '@', "
                     + "beginning with a letter or digit");
 
+    /// <summary>Like <see cref="CheckName"/>, but also accepts the names that only a provider's users get.</summary>
+    public static ClusterError? CheckAnyName(string name) => Login.LoginNames.IsOfProvider(name) ? null : CheckName(name);
+
     /// <summary>The certificate's OU.</summary>
     public string Unit => Role switch
     {
@@ -69,7 +72,7 @@ public sealed record UserIdentity(ClusterId ClusterId, string Name, UserRole Rol
             ReaderUnit or ScopedReaderUnit => UserRole.Reader,
             _ => null,
         };
-        if (role is null || CheckName(subject.Name) is not null) return null;
+        if (role is null || CheckAnyName(subject.Name) is not null) return null;
         return new UserIdentity(subject.ClusterId, subject.Name, role.Value) { IsScoped = subject.Unit is ScopedOperatorUnit or ScopedReaderUnit };
     }
 

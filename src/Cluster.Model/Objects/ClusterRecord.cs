@@ -37,6 +37,8 @@ public sealed record ClusterRecord
 
     public RouteSettings Routes { get; init; } = RouteSettings.Default;
 
+    public Login.LoginSettings Logins { get; init; } = Login.LoginSettings.None;
+
     /// <summary>The keys that decrypt secrets, newest last. Stored from <see cref="FeatureLevels.Third"/> on.</summary>
     public ValueList<SecretIdentity> SecretIdentities { get; init; } = [];
 

@@ -24,8 +24,11 @@ public static class ProxyProgram
         TimeProvider time = TimeProvider.System;
         string self = Environment.ProcessId.ToString(CultureInfo.InvariantCulture), owner = OwnerPath(directory);
         IPAddress any = Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any;
-        await using ProxyServer server =
-            new(port => new IPEndPoint(any, port), time) { RequestWaits = () => WakeSocket.Send(directory) };
+        await using ProxyServer server = new(port => new IPEndPoint(any, port), time)
+        {
+            RequestWaits = () => WakeSocket.Send(directory),
+            DashboardSocket = Path.GetFullPath(Path.Combine(directory, "..", Model.Login.DashboardRoute.RelaySocket)),
+        };
         using Socket listener = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
 
         // .NET removes the file that a socket was bound to when it is closed, and by then it may be a newer proxy's.

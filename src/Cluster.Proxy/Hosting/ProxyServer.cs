@@ -41,6 +41,9 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
     /// <summary>Called when a request begins to wait for a service that has no task. It must not block.</summary>
     public Action RequestWaits { get; init; } = static () => { };
 
+    /// <summary>The socket at which the daemon takes connections for the dashboard.</summary>
+    public string DashboardSocket { get; init; } = Model.Login.DashboardRoute.RelaySocket;
+
     /// <summary>Applies the request, and tries again to open the ports that were taken.</summary>
     public async Task<V1.ProxyStatus> HandleAsync(V1.ProxyRequest request)
     {
@@ -223,7 +226,9 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
             .MinBy(static route =>
                 route.Spec.Host is ['*', .. var rest] ? -rest.Length : int.MinValue) is { Spec.IsStream: true } passed)
         {
-            await StreamForwarder.RunAsync(connection, passed);
+            await (passed.Tasks.IsDashboard
+                ? Login.DashboardForwarder.RunAsync(connection, DashboardSocket)
+                : StreamForwarder.RunAsync(connection, passed));
             return;
         }
 

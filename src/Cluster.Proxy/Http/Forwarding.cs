@@ -124,6 +124,7 @@ internal sealed class Forwarding(
         string sent = RequestTarget.Rewrite(route.Spec, target, out string? stripped), address = client.ToString();
         given.Remove("Forwarded");
         RequestSyntax.RemoveImitations(given);
+        Login.DashboardCookies.RemoveFrom(given);
         given["X-Forwarded-For"] = given["X-Real-Ip"] = address;
         given["X-Forwarded-Proto"] = httpContext.Request.Scheme;
         given["X-Forwarded-Host"] = given.Host;

@@ -29,6 +29,10 @@ internal sealed class RequestHandler(
         if (secrets().Challenge is { } challenge && target == ChallengePath + challenge.Token)
             return context.Response.WriteAsync(challenge.KeyAuthorization, context.RequestAborted);
         LiveRoute[] candidates = routes().Of(HostOf(request));
+
+        // A browser reuses the connection of another site whose wildcard certificate covers the dashboard. 421 makes it open a new one.
+        if (request.IsHttps && candidates is [{ Tasks.IsDashboard: true }, ..])
+            return AnswerAsync(context, StatusCodes.Status421MisdirectedRequest);
         return RequestTarget.Route(candidates, ref target, request.IsHttps) is { } route
             ? ServeAsync(context, route, target)
             : AnswerAsync(context, StatusCodes.Status404NotFound, "no route matches this host and path");

@@ -23,6 +23,7 @@ internal sealed class RouteMap
         foreach (string host in hosts.Select(static group => group.Key))
         {
             if (host is ['*', '.', .. var parent]) byParent[parent] = Ranked(host, RouteSpec.AnyHost);
+            else if (hosts[host].Any(static route => route.Tasks.IsDashboard)) byHost[host] = Ranked(host); // no wildcard may get its requests
             else byHost[host] = Ranked(host, $"*.{ParentOf(host)}", RouteSpec.AnyHost);
         }
 

@@ -39,7 +39,7 @@ internal static class StreamForwarder
         route.Tasks.Counters.Error();
     }
 
-    private static async Task CarryAsync(ConnectionContext connection, Socket socket, bool sendsHeader)
+    public static async Task CarryAsync(ConnectionContext connection, Socket socket, bool sendsHeader)
     {
         await using NetworkStream stream = new(socket);
         using CancellationTokenSource ending = new();

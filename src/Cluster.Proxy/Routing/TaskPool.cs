@@ -14,6 +14,8 @@ internal sealed class TaskPool(string service, TimeProvider time)
 
     public Counters Counters { get; } = new();
 
+    public bool IsDashboard => service == Model.Login.DashboardRoute.ServiceName;
+
     /// <summary>The thread that updates the pool reads it first.</summary>
     public WaitingRoom Waiting => field ??= new(this, time);
 

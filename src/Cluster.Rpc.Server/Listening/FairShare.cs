@@ -8,7 +8,7 @@ namespace Cluster.Rpc.Server.Listening;
 /// others. A single address thus gets half, a newcomer always finds some, and many clients behind one address are held
 /// up only when little is left. Safe on any thread.
 /// </summary>
-internal sealed class FairShare(long total)
+public sealed class FairShare(long total)
 {
     private const int NetworkBytes = 8;
 

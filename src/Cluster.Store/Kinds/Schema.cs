@@ -33,6 +33,7 @@ internal static class Schema
         RevokedNameRows.Kind,
         AuditRows.Kind,
         RemovedNodeRows.Kind,
+        LoginTicketRows.Kind,
     ];
 
     public static readonly PerTable<TableRows> NoRows = new([.. All.Select(static kind => kind.NoRows())]);

@@ -22,7 +22,8 @@ internal sealed class Browser : IAsyncDisposable
     /// <param name="ct">Gives up.</param>
     /// <param name="home">A home directory with a user's certificate, which the browser then shows to every
     /// site.</param>
-    public static async Task<Browser> StartAsync(NamespaceThread place, CancellationToken ct, string? home = null)
+    /// <param name="hosts">Names that it resolves by itself, such as <c>MAP a.test 10.99.0.11</c>.</param>
+    public static async Task<Browser> StartAsync(NamespaceThread place, CancellationToken ct, string? home = null, string? hosts = null)
     {
         string[] command = home is null ? ["chromedriver", "--port=0"] : [$"HOME={home}", "chromedriver", "--port=0"];
         var driver = await RunningProgram.StartAsync(place, "env", command, "started successfully on port ", ct);
@@ -46,6 +47,7 @@ internal sealed class Browser : IAsyncDisposable
                   }
                 }}
                 """);
+            if (hosts is not null) capabilities!["alwaysMatch"]!["goog:chromeOptions"]!["args"]!.AsArray().Add($"--host-resolver-rules={hosts}");
             var session = await browser.AskAsync("", new JsonObject { ["capabilities"] = capabilities }, ct);
             browser._session += $"/{session!["sessionId"]}";
             return browser;

@@ -130,6 +130,10 @@ public sealed class CodecRoundTripTests
         random.Next<StackRecord>(), random.Next<Revision>(), random.Next<Cluster.Model.Problems.ProblemRecord>(),
         random.Next<Cluster.Model.Identities.IdentityRecord>(), random.Next<Cluster.Model.Identities.RevokedName>(),
         random.Next<Cluster.Model.Audit.AuditEntry>(),
+        random.Next<Cluster.Model.Login.LoginTicket>() with
+        {
+            Link = random.Next<Cluster.Model.Login.LoginLink>(), Session = random.Next<Cluster.Model.Login.LoginSession>(),
+        },
     ];
 
     private static IEnumerable<object> Keys(RandomModel random) =>
@@ -139,7 +143,7 @@ public sealed class CodecRoundTripTests
         random.Next<NetworkId>(), random.Next<AttachedAddress>(), random.Next<PublishedPortKey>(), random.Next<SecretId>(), random.Next<StackId>(),
         random.Next<RevisionKey>(), random.Next<Cluster.Model.Problems.ProblemKey>(),
         random.Next<Cluster.Model.Identities.IdentityId>(), random.Next<Cluster.Model.Identities.RevokedNameKey>(),
-        random.Next<Cluster.Model.Audit.AuditEntryId>(),
+        random.Next<Cluster.Model.Audit.AuditEntryId>(), random.Next<Cluster.Model.Login.LoginTicketId>(),
     ];
 
     private sealed record StoreEntryHeader(

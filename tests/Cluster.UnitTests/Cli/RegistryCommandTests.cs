@@ -41,7 +41,9 @@ public sealed class RegistryCommandTests : IAsyncLifetime
     [InlineData("only a login can be limited to r.example.org/shop", "registry", "login", "--insecure", "r.example.org/shop")]
     [InlineData("until all managers run this version", "registry", "login", "-u", "alice", "r.example.org/shop")]
     [InlineData("until all managers run this version", "registry", "logout", "r.example.org/shop")]
-    [InlineData("unknown command 'login': use 'cluster registry login'", "login", "registry.example.org")]
+    [InlineData("use 'cluster registry login'", "login", "registry.example.org")]
+    [InlineData("use 'cluster registry login'", "login", "-u", "alice", "registry.example.org")]
+    [InlineData("use 'cluster registry logout'", "logout", "registry.example.org")]
     public async Task Refuses_what_is_no_login(string reason, params string[] arguments)
     {
         Assert.Contains(reason, await _daemon.FailAsync(arguments), StringComparison.Ordinal);

@@ -38,7 +38,11 @@ public sealed partial class MethodAccessTests
         "LocalNode/VerifyNetworks", "Volumes/CreateVolume", "Volumes/ListVolumes", "Volumes/PruneVolumes", "Volumes/RemoveVolume",
     ];
 
-    private static readonly string[] Open = ["CertificateAuthority/GetRootCertificate", "CertificateAuthority/IssueNodeCertificate"];
+    private static readonly string[] Open =
+    [
+        "CertificateAuthority/GetRootCertificate", "CertificateAuthority/IssueNodeCertificate",
+        "Logins/BeginLogin", "Logins/GetLoginOptions", "Logins/LogIn",
+    ];
 
     private static readonly string[] ForNodes =
     [
@@ -59,6 +63,7 @@ public sealed partial class MethodAccessTests
         "Watch/Watch", "Control/GetConfig", "Control/GetSecret", "Control/ListConfigs", "Control/ListSecrets",
         "Identities/GetOwnIdentity",
         "CsiVolumes/GetCsiVolume", "CsiVolumes/ListCsiVolumes",
+        "Logins/LogOut",
         "GitStacks/GetGitProgress",
         "ClusterStatus/GetStatus",
     ];
@@ -88,6 +93,8 @@ public sealed partial class MethodAccessTests
         "Identities/UpdateIdentities",
         "Alerting/AddReceiver", "Alerting/RemoveReceiver", "Alerting/ResumeReceiver", "Alerting/TestReceiver",
         "Control/RetireSecretRecipients", "Control/RotateSecretRecipient",
+        "Logins/AddLoginProvider", "Logins/AddLoginRule", "Logins/CreateLoginLink", "Logins/GetLoginSettings", "Logins/RemoveLoginLinks",
+        "Logins/RemoveLoginProvider", "Logins/RemoveLoginRule",
         "Control/RotateRoot", "Control/RotateUnlockKey", "Control/UpdateCluster", "RouteControl/UpdateRouteSettings",
     ];
 

@@ -198,6 +198,11 @@ def main():
     except grpc.RpcError as error:
         assert error.code() == grpc.StatusCode.INVALID_ARGUMENT and "csr_der" in error.details(), error
 
+    link = c.call("cluster.v1.Logins/CreateLoginLink", name="guest", rights={"role": 1})
+    assert link.secret and link.options.ca_fingerprint.startswith("sha256:"), link.options
+    assert [one.name for one in c.call("cluster.v1.Logins/GetLoginSettings").links] == ["guest"]
+    c.call("cluster.v1.Logins/RemoveLoginLinks", name="guest")
+
     backup = b"".join(part.data for part in c.call(control + "CreateBackup", pattern="unary_stream"))
     assert backup.startswith(b"CLSTRSNP"), backup[:8]
 

@@ -56,6 +56,9 @@ public abstract class RunningProxy : IAsyncLifetime
     /// <summary>Whether the service of the next routes scales to zero.</summary>
     protected bool Wakes { get; set; }
 
+    /// <summary>The dashboard's host in the next routes, or empty.</summary>
+    protected string DashboardHost { get; set; } = "";
+
     protected TaskCompletionSource RequestWaits { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public async Task InitializeAsync()
@@ -114,7 +117,9 @@ public abstract class RunningProxy : IAsyncLifetime
         RoutedService service = new(
             new(new ServiceId(1), "web", [.. specs]) { Wakes = Wakes },
             [.. tasks.Select(static task => (new TaskId((uint)task), NetworkAddress.Parse($"127.0.0.{task}")))]);
-        return await _proxy.HandleAsync(new() { Routes = ProxySupervisor.Encode([service]), Secrets = secrets });
+        IEnumerable<RoutedService> dashboard =
+            Cluster.Model.Login.DashboardRoute.WithDashboard(new([], []), DashboardHost).Services.Select(static own => new RoutedService(own, []));
+        return await _proxy.HandleAsync(new() { Routes = ProxySupervisor.Encode([service, .. dashboard]), Secrets = secrets });
     }
 
     protected Task<V1.ProxyStatus> ReadCountersAsync() => _proxy.HandleAsync(new() { ReadCounters = true });
@@ -128,13 +133,15 @@ public abstract class RunningProxy : IAsyncLifetime
         return new NetworkStream(socket, ownsSocket: true);
     }
 
-    protected async Task<SslStream> ConnectHttp2Async(string host)
+    protected Task<SslStream> ConnectHttp2Async(string host) => ConnectTlsAsync(host, SslApplicationProtocol.Http2);
+
+    protected async Task<SslStream> ConnectTlsAsync(string host, SslApplicationProtocol protocol)
     {
         SslStream stream = new(await ConnectAsync(443));
         await stream.AuthenticateAsClientAsync(new SslClientAuthenticationOptions
         {
             TargetHost = host,
-            ApplicationProtocols = [SslApplicationProtocol.Http2],
+            ApplicationProtocols = [protocol],
             CertificateChainPolicy = TrustSiteRoot(),
         });
         return stream;

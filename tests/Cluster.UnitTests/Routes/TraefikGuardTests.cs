@@ -111,7 +111,7 @@ public sealed class TraefikGuardTests
     }
 
     [Theory]
-    [InlineData("401", Login, "http.routers.Site.middlewares=login")]
+    [InlineData("401", TraefikCluster.Login, "http.routers.Site.middlewares=login")]
     [InlineData("403", "http.services.site.loadbalancer.server.weight=0")]
     [InlineData("403", "tcp.routers.all.rule=HostSNI(`*`)", "tcp.routers.all.middlewares=office")]
     [InlineData(
@@ -134,7 +134,7 @@ public sealed class TraefikGuardTests
     public void A_guarded_router_is_not_dropped_for_an_open_one_with_the_same_rule()
     {
         TraefikCluster cluster = new(
-            Site(Login, "http.routers.z.rule=Host(`a.org`)", "http.routers.z.middlewares=login")
+            Site(TraefikCluster.Login, "http.routers.z.rule=Host(`a.org`)", "http.routers.z.middlewares=login")
         );
         Assert.Equal("403 403", cluster.VisitBoth("a.org"));
     }
@@ -168,7 +168,7 @@ public sealed class TraefikGuardTests
         Service(
             "guard",
             [
-                Login,
+                TraefikCluster.Login,
                 Sso,
                 ToHttps,
                 Guard + "rule=PathPrefix(`/admin`)",

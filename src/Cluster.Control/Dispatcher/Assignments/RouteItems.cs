@@ -13,7 +13,7 @@ internal static class RouteItems
     public static bool MayChange(StoreView view, Change change, ItemGroup present) => change.Row switch
     {
         ServiceRecord => RoutedSpec(view, change.Before) != RoutedSpec(view, change.After),
-        ClusterRecord cluster => cluster.Routes.ReadsTraefikLabels || !present.Items.IsEmpty,
+        ClusterRecord cluster => cluster.Routes.ReadsTraefikLabels || cluster.Routes.DashboardHost.Length > 0 || !present.Items.IsEmpty,
         SecretRecord secret => secret.Kind == SecretKind.Secret && !present.Items.IsEmpty,
         _ => false,
     };

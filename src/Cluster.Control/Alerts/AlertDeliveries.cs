@@ -10,24 +10,39 @@ public static class AlertDeliveries
 {
     public const string Actor = "alerts";
 
+    private const int FailuresBeforeTurns = 3;
+
     private static readonly TimeSpan FirstRetry = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan LongestRetry = TimeSpan.FromMinutes(5);
 
     /// <summary>Longer, because each rejected message has attempts of its own.</summary>
     private static readonly TimeSpan LongestRetryOfRejected = TimeSpan.FromHours(1);
 
-    /// <summary>Returns the oldest message that is not waiting after a rejection, or else the one whose wait ends first.</summary>
-    public static PendingMessage? FindNext(StoreView view, ReceiverRecord receiver, ClusterTime now) =>
-        view.AlertsOf(receiver.Id)
-            .Where(static record => record.Alert is { PendingMessages: > 0 })
-            .Select(record => new PendingMessage(
-                record.Key,
-                record.Alert!,
-                Later(record.Alert!.RetryAt, receiver.Status.RetryAt)
-            ))
-            .OrderBy(message => Later(message.DueAt, now))
-            .ThenBy(static message => message.Alert.IsSent ? message.Alert.ResolvedAt : message.Alert.FiredAt)
-            .FirstOrDefault();
+    /// <summary>Returns the oldest message that is due, or else the one whose wait ends first.</summary>
+    public static PendingMessage? FindNext(StoreView view, ReceiverRecord receiver, ClusterTime now)
+    {
+        DeliveryStatus status = receiver.Status;
+        PendingMessage[] pending =
+        [
+            .. view.AlertsOf(receiver.Id)
+                .Where(static record => record.Alert is { PendingMessages: > 0 })
+                .Select(record => new PendingMessage(
+                    record.Key,
+                    record.Alert!,
+                    Later(record.Alert!.RetryAt, status.RetryAt)
+                ))
+                .OrderBy(message => Later(message.DueAt, now))
+                .ThenBy(static message => message.Alert.IsSent ? message.Alert.ResolvedAt : message.Alert.FiredAt),
+        ];
+        if (pending.Length == 0)
+        {
+            return null;
+        }
+
+        // A server may fail on one message as if it were down, so after a while the messages take turns.
+        int candidates = pending.Count(message => message.DueAt <= Later(pending[0].DueAt, now));
+        return pending[Math.Max(0, status.Failures - FailuresBeforeTurns) % candidates];
+    }
 
     /// <summary>Records an attempt. Recording a delivery twice has no second effect.</summary>
     /// <returns>Whether the message was still pending.</returns>

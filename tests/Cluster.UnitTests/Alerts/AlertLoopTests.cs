@@ -250,6 +250,15 @@ public sealed class AlertLoopTests
     }
 
     [Fact]
+    public void A_message_on_which_the_server_always_fails_does_not_block_the_others()
+    {
+        _scene.Respond = static attempt => attempt.Alert.Content.SubjectName == "w1" ? Failed : Delivered;
+        _scene.Put(Node, NodeDown("w2"), NodeDown("w3"));
+        _scene.AdvanceSeconds(180);
+        Assert.Equal(["firing w2", "firing w3"], _scene.Messages);
+    }
+
+    [Fact]
     public void Gives_up_a_day_after_the_resolution_but_never_while_the_problem_lasts()
     {
         _scene.Respond = static _ => Failed;

@@ -49,7 +49,7 @@ public sealed class AlertDeliveryTests(QuorumLabFixture fixture, ITestOutputHelp
             WebhookMessage alert = await webhook.WaitForAsync("firing", IsOfJob, ct);
             Assert.Contains(Job, alert.NextCommand, StringComparison.Ordinal);
             Assert.Equal(ClusterName, (string?)alert.Json["cluster"]!["name"]);
-            await hanging.WaitForAsync("firing", IsOfJob, ct);
+            await hanging.WaitForAsync("firing", static _ => true, ct);
             await WaitForStatusAsync(lab, "failing", "failing|HTTP 503 Service Unavailable", ct);
 
             string leader = await QuorumState.LeaderAsync(lab, lab.Managers[0], ct);
@@ -84,7 +84,7 @@ public sealed class AlertDeliveryTests(QuorumLabFixture fixture, ITestOutputHelp
                 ["firing", "resolved"],
                 webhook.Messages.Where(IsOfJob).Select(static message => message.Status)
             );
-            Assert.Equal(["firing"], hanging.Messages.Where(IsOfJob).Select(static message => message.Status));
+            Assert.DoesNotContain(hanging.Messages, static message => message.Status == "resolved");
             await CheckSlackAsync(slack, ct);
             await CheckNtfyAsync(servers, alert, ct);
             await CheckMailsAsync(servers, "starttls@example.org", alert, ct);

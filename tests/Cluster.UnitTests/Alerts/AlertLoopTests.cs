@@ -1,10 +1,10 @@
 using Cluster.Control.Alerts;
 using Cluster.Model.Alerts;
-using Cluster.Model.Ids;
 using Cluster.Model.Problems;
 using Cluster.Model.States;
 using Cluster.Store;
 using Cluster.Testing.Control;
+using Cluster.UnitTests.Problems;
 using Xunit;
 using static Cluster.UnitTests.Alerts.AlertScene;
 
@@ -89,26 +89,21 @@ public sealed class AlertLoopTests
     [Fact]
     public void A_dead_node_with_20_tasks_gives_one_alert_and_one_resolution()
     {
-        ControlScene cluster = new();
-        NodeId node = cluster.AddNode("w1");
-        cluster.Do(transaction =>
-            ReceiverCommands.Add(transaction, Spec() with { Wait = TimeSpan.FromSeconds(1) }, false, cluster.Ids)
-        );
+        ProblemScene scene = new();
+        ControlScene cluster = scene.Control;
+        ReceiverSpec receiver = Spec() with { Wait = TimeSpan.FromSeconds(1) };
+        cluster.Do(transaction => ReceiverCommands.Add(transaction, receiver, replaces: false, cluster.Ids));
         for (int i = 0; i < 10; i++)
         {
-            cluster.AddService($"web{i}", replicas: 2);
+            cluster.AddService($"web{i}", replicas: 2, static spec => ProblemScene.On(spec, "n3"));
         }
 
-        cluster.AgentsObey();
-        cluster.Advance(Hour);
-        cluster.SetState(node, NodeState.Down);
-        cluster.Advance(Hour);
-        cluster.SetState(node, NodeState.Ready);
-        cluster.Advance(TimeSpan.FromSeconds(20));
-        cluster.AgentsObey();
-        cluster.Advance(TimeSpan.FromMinutes(1));
-        cluster.AgentsObey();
-        cluster.Advance(Hour);
+        scene.Run(seconds: 10);
+        cluster.SetState(scene.Nodes[2], NodeState.Down);
+        scene.Run(seconds: 90);
+        Assert.Equal(11, cluster.State.Problems.Count());
+        cluster.SetState(scene.Nodes[2], NodeState.Ready);
+        scene.Run(seconds: 180);
 
         // Nothing is delivered here, so every alert that has ever fired is still stored.
         FiredAlert alert = Assert.Single(cluster.State.RowsOf(Table.Alerts).Cast<AlertRecord>()).Alert!;

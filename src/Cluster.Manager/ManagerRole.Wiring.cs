@@ -90,9 +90,7 @@ public sealed partial class ManagerRole
         IdentityIssuer issuer = new(_control, signer, identityWriter);
         AuditWriter auditWriter = new(_control, leader, options.NodeId, options.TimeProvider, options.Loggers.CreateLogger<AuditWriter>());
         IdentityWatcher identityWatcher = new(options.TimeProvider);
-        FormerNodes formerNodes = new();
         _control.Core.BatchCommitted += (_, changes) => identityWatcher.Committed(changes);
-        _control.Core.BatchCommitted += (_, changes) => formerNodes.Committed(changes);
         _control.Core.Restored += restored => identityWatcher.Restored(restored.State);
         _identities = new IdentityLoops(authorizer, identityWatcher, lease, unrecorded, identityWriter, audit, auditWriter);
         _registration = new ManagerRegistration(options, peerOptions, _control, leader, options.Loggers.CreateLogger<ManagerRegistration>());
@@ -145,7 +143,7 @@ public sealed partial class ManagerRole
         _webhooks = new GitWebhooks(_control, _git, leader);
         _dashboardRoute = new Login.DashboardRouteService(_control, options.OpenDashboardAsync);
         _images = new ImageCopier(_control, nodeExec, options.TimeProvider, options.Loggers.CreateLogger<ImageCopier>());
-        WatchService watch = new(_control, formerNodes, options.TimeProvider);
+        WatchService watch = new(_control, options.TimeProvider);
         HealthService health = new(_control);
         ManagerDescriber describer = new(_raft, _control, sessions, assignments);
         ManagersService managers = new(_control, _raft, _reports, describer, nodeLogs, nodeExec, authorizer);

@@ -24,7 +24,9 @@ public static class AuditCommands
             return actor;
         }
 
-        return view.GetNode(id) is { Spec.Name: { Length: > 0 } name } ? $"{kind}:{name}" : actor;
+        string? name = view.GetNode(id)?.Spec.Name
+            ?? view.RemovedNodes.FirstOrDefault(node => node.Key.NodeId == id)?.Name;
+        return string.IsNullOrEmpty(name) ? actor : $"{kind}:{name}";
     }
 
     /// <summary>Returns an entry for what this transaction does. A transaction has at most one.</summary>

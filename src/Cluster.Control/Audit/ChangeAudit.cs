@@ -1,4 +1,5 @@
 using Cluster.Model.Alerts;
+using Cluster.Model.Alerts;
 using Cluster.Model.Audit;
 using Cluster.Model.Csi;
 
@@ -20,6 +21,8 @@ public static class ChangeAudit
         "network",
         "volume",
         "node",
+        "receiver",
+        "silence",
         "cluster",
     ];
 
@@ -98,6 +101,12 @@ public static class ChangeAudit
             ReceiverRecord receiver => new("receiver", receiver.Name, receiver.Spec.TypeName),
             SilenceRecord silence => new("silence", silence.Id.ToString(), AlertWords.SelectorOf(silence.Spec)),
             NodeRecord node => new("node", node.Spec.Name, FactsOf(node, change.Before as NodeRecord)),
+            ReceiverRecord receiver => new("receiver", receiver.Name),
+            SilenceRecord { Spec: var spec } => new(
+                "silence",
+                "",
+                Join(spec.Kind, spec.Subject, spec.Stack, spec.Comment)
+            ),
             ClusterRecord cluster => new("cluster", "", FactsOf(cluster, change.Before as ClusterRecord)),
             _ => null,
         };

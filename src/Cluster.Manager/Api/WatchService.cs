@@ -1,5 +1,4 @@
 using Cluster.Api.V1;
-using Cluster.Manager.Audit;
 using Cluster.Manager.EventLoop;
 using Cluster.Model.Time;
 using Cluster.Rpc.Server;
@@ -12,7 +11,7 @@ namespace Cluster.Manager.Api;
 /// Streams each committed change once and in order, from the replica's bounded history. A reader that falls behind the
 /// history is told to list again.
 /// </summary>
-internal sealed class WatchService(ManagerEventLoop control, FormerNodes formerNodes, TimeProvider timeProvider) : Watch.WatchBase
+internal sealed class WatchService(ManagerEventLoop control, TimeProvider timeProvider) : Watch.WatchBase
 {
     private static readonly TimeSpan LongestDelay = TimeSpan.FromDays(1);
 
@@ -24,7 +23,7 @@ internal sealed class WatchService(ManagerEventLoop control, FormerNodes formerN
         using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, context.GetStopToken());
         CancellationToken ct = ending.Token;
         WatchBatch start = await StartAsync(request, ct);
-        if (request.AfterVersion != 0 || request.SinceTicks != 0) start.FormerNodes.Add(formerNodes.Names());
+        if (request.AfterVersion != 0 || request.SinceTicks != 0) NameFormerNodes(start);
         ulong version = start.Version;
         await responseStream.WriteAsync(start, ct);
         while (true)
@@ -53,6 +52,12 @@ internal sealed class WatchService(ManagerEventLoop control, FormerNodes formerN
             await (until.IsNone ? next : System.Threading.Tasks.Task.WhenAny(next, DelayUntilAsync(until, ct)));
             ct.ThrowIfCancellationRequested();
         }
+    }
+
+    /// <summary>Past changes mention nodes by their ids.</summary>
+    private void NameFormerNodes(WatchBatch start)
+    {
+        foreach (Model.Logs.RemovedNode node in control.Committed.Current.RemovedNodes) start.FormerNodes[node.Key.NodeId.ToString()] = node.Name;
     }
 
     private async Task<WatchBatch> StartAsync(WatchRequest request, CancellationToken ct)

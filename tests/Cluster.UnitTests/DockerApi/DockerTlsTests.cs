@@ -108,7 +108,23 @@ public sealed class DockerTlsTests : IAsyncLifetime
         // Whoever knows the root of before still believes the manager.
         using HttpClient after = _docker.Connect(await _docker.IssueAsync("ada"));
         Assert.Equal(200, (await DockerPort.AskAsync(after, "GET", "/services")).Status);
+        await Node.Lifecycle.NodeDaemon.UntilAsync(async () => (await CertAsync("ls", "--format", "{{.Status}}")) == "CA rotated\nvalid\n");
     }
+
+    [Fact]
+    public async Task A_revocation_ends_the_streams_and_requests_of_that_user_only()
+    {
+        using HttpClient ann = _docker.Connect(await _docker.IssueAsync("ann")), bob = _docker.Connect(await _docker.IssueAsync("bob"));
+        await using Stream events = await ann.GetStreamAsync("/events");
+        await CertAsync("revoke", "ann");
+        await Assert.ThrowsAnyAsync<IOException>(async () => await events.ReadExactlyAsync(new byte[1 << 20]));
+        (int status, string text) = await DockerPort.AskAsync(ann, "GET", "/_ping");
+        Assert.Equal((401, true), (status, text.Contains("was revoked", StringComparison.Ordinal)));
+        Assert.Equal(200, (await DockerPort.AskAsync(bob, "GET", "/services")).Status);
+    }
+
+    private async Task<string> CertAsync(params string[] arguments) =>
+        (await Cli.Fakes.CliResult.OfAsync(["--socket", _docker.Daemon.Socket, "cert", .. arguments])).Output;
 
     [Fact]
     public async Task Large_requests_are_refused_and_others_served_on()

@@ -91,6 +91,13 @@ public sealed class ExecTests : IAsyncLifetime
             printed += call.ResponseStream.Current.Stdout.ToStringUtf8();
         Assert.Equal(("cat -: hello", 7), (printed, call.ResponseStream.Current.ExitCode));
         await agent;
+
+        await using RpcChannel root = _leader.Connect(_leader.ManagerCertificate);
+        Cluster.Api.V1.Audit.AuditClient trail = new(root);
+        Cluster.Api.V1.ListAuditEventsRequest ofAnn = new() { Users = { "ann" } };
+        await NodeDaemon.UntilAsync(async () => (await trail.ListAuditEventsAsync(ofAnn)).Events.Count > 0);
+        Cluster.Api.V1.AuditEvent entry = Assert.Single((await trail.ListAuditEventsAsync(ofAnn)).Events);
+        Assert.Matches(@"^exec task web\.1\.\w+ on \S+: cat -$", $"{entry.Action} {entry.Target}: {entry.Detail}");
     }
 
     /// <summary>That is when somebody wants to see why it is not healthy yet.</summary>

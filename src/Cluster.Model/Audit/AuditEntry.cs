@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+
 namespace Cluster.Model.Audit;
 
 /// <summary>
@@ -92,6 +94,7 @@ public enum AuditQuota
 }
 
 /// <summary>Identifies an entry of the audit trail. Repetitions that are merged have the same id.</summary>
+[SuppressMessage("Design", "CA1036", Justification = "Only the store orders keys.")]
 public readonly record struct AuditEntryId(UInt128 Value) : ITypedId<AuditEntryId>
 {
     public bool IsNone => Value == UInt128.Zero;

@@ -1,10 +1,12 @@
 using System.Buffers.Binary;
+using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
 namespace Cluster.Model.Identities;
 
 /// <summary>Identifies one user certificate.</summary>
+[SuppressMessage("Design", "CA1036", Justification = "Only the store orders keys.")]
 public readonly record struct IdentityId(UInt128 Value) : ITypedId<IdentityId>
 {
     public bool IsNone => Value == UInt128.Zero;

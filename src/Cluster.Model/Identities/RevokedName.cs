@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+
 namespace Cluster.Model.Identities;
 
 /// <summary>
@@ -28,6 +30,7 @@ public sealed record RevokedName
         record is null || record.Origin == IdentityOrigin.Unrecorded || record.Meta.CreatedVersion < Version;
 }
 
+[SuppressMessage("Design", "CA1036", Justification = "Only the store orders keys.")]
 public readonly record struct RevokedNameKey(string Name) : IComparable<RevokedNameKey>
 {
     public int CompareTo(RevokedNameKey other) => string.CompareOrdinal(Name, other.Name);

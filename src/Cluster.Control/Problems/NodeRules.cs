@@ -96,7 +96,7 @@ internal static class NodeRules
                 $"the disk of node {node.Name} is filling up",
                 $"the file system of its state directory has reached the limit of {limit}%; "
                     + "'cluster system prune' on the node removes unused images and containers",
-                $"cluster doctor {node.Name}"
+                "cluster volume ls"
             );
     }
 

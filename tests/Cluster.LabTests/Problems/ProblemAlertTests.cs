@@ -141,8 +141,7 @@ public sealed class ProblemAlertTests(ITestOutputHelper output)
             )
         )
         {
-            // Doctor fails when it finds something.
-            Assert.DoesNotContain("cluster: ", pasted.Errors, StringComparison.Ordinal);
+            pasted.OrThrow();
             Assert.True(pasted.Output.Length > 0, $"{pasted.Command} printed nothing: {pasted.Errors}");
         }
     }

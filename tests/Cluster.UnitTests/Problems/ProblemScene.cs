@@ -101,7 +101,9 @@ internal sealed class ProblemScene
 
     public void SetUnreachable(params ulong[] members) =>
         Managers = [
-            .. new ulong[] { 1, 2, 3 }.Select(id => new ManagerSignal(id, IsVoter: true, !members.Contains(id))),
+            .. Enumerable
+                .Range(1, 3)
+                .Select(id => new ManagerSignal((ulong)id, IsVoter: true, !members.Contains((ulong)id))),
         ];
 
     public void SetAvailability(NodeId id, NodeAvailability availability) =>

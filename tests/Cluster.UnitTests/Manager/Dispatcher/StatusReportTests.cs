@@ -100,7 +100,9 @@ public sealed class StatusReportTests : IAsyncLifetime
 
     private async Task<ManagerMessage> NextAsync()
     {
-        Assert.True(await _session.ResponseStream.MoveNext(CancellationToken.None));
+        // The leader asks each node for its metrics every few seconds.
+        do Assert.True(await _session.ResponseStream.MoveNext(CancellationToken.None));
+        while (_session.ResponseStream.Current.ExecRequest is not null);
         return _session.ResponseStream.Current;
     }
 }

@@ -73,18 +73,23 @@ internal sealed class LeaderSignals(
             from route in service.Routes
             where route.EndsTls
             group (service.Id, route.Certificate) by route.Host;
-        return
-        [
-            .. hosts
-                .OrderBy(static host => host.Key, StringComparer.Ordinal)
-                .Select(host => (host.Key, Route: host.MaxBy(static route => route.Certificate.Length > 0)))
-                .Select(host => ReadSite(view, host.Key, host.Route.Id, host.Route.Certificate)),
-        ];
+        IEnumerable<SiteSignal> sites = hosts
+            .Select(static host => (host.Key, Route: host.MaxBy(static route => route.Certificate.Length > 0)))
+            .Select(host => ReadSite(view, host.Key, host.Route.Id, host.Route.Certificate));
+
+        // Nodes pass the dashboard's connections on, and the managers have its certificate.
+        string dashboard = RouteCommands.SettingsOf(view).DashboardHost;
+        if (dashboard.Length > 0)
+        {
+            sites = sites.Append(ReadSite(view, dashboard, service: default, secret: ""));
+        }
+
+        return [.. sites.OrderBy(static site => site.Host, StringComparer.Ordinal)];
     }
 
     /// <param name="view">The committed state.</param>
     /// <param name="host">The host.</param>
-    /// <param name="service">A service with a route for it.</param>
+    /// <param name="service">A service with a route for it, or none.</param>
     /// <param name="secret">The user's secret with the certificate, or empty.</param>
     private SiteSignal ReadSite(StoreSnapshot view, string host, ServiceId service, string secret)
     {

@@ -157,10 +157,13 @@ internal sealed class ImageBuild(
         if (name.Length == 0) throw new RuntimeException("base name (FROM) should not be blank: a variable in it has no value", IsTemporary: false);
         if (ContextOf(name) is { } context) name = context.IsImage ? context.Source : Scratch;
         if (name == Scratch) return StagedImage.Scratch(workshop.Architecture);
-        if (name.StartsWith(BuildRequest.ResultPrefix, StringComparison.Ordinal))
-            return await workshop.OpenAsync(name, build.Lease, ct);
-        if (ImageReference.Parse(name) is { IsOk: true, Value: var image })
-            RequestLogins.Use(await build.Client.ReadLoginsAsync(image.Domain, ct));
+        bool isResult = name.StartsWith(BuildRequest.ResultPrefix, StringComparison.Ordinal);
+        IReadOnlyList<Model.Objects.Registry> logins = !isResult && ImageReference.Parse(name) is { IsOk: true, Value: var image }
+            ? await build.Client.ReadLoginsAsync(image.Domain, ct)
+            : [];
+        await RequestScope.RequireUseAsync(name, logins, ct);
+        if (isResult) return await workshop.OpenAsync(name, build.Lease, ct);
+        RequestLogins.Use(logins);
         if (!build.Request.IsPulled) name = await build.Client.ChooseImageAsync(name, ct);
         if (build.Request.IsPulled) await images.PullAsync(name, static _ => { }, ct);
         else await images.EnsureAsync(name, ct);

@@ -46,8 +46,12 @@ internal sealed class StepCache(ContainerdClient client, TimeProvider timeProvid
     public Task<BuiltLayer?> MakeAsync(IEnumerable<string> dependencies, Func<Task<BuiltLayer?>> makeAsync, CancellationToken ct) =>
         MakeAndKeepAsync(KeyOf(dependencies), makeAsync, ct);
 
+    /// <summary>Secrets and cache mounts shape a layer without being dependencies, so scopes share no steps.</summary>
     private static string KeyOf(IEnumerable<string> dependencies) =>
-        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\0', dependencies))));
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(ScopePrefix + string.Join('\0', dependencies))));
+
+    /// <summary>The dependencies begin with a chain id, so none of them can imitate this.</summary>
+    private static string ScopePrefix => RequestScope.CacheKey is { Length: > 0 } key ? $"scope {key}\0" : "";
 
     private async Task<BuiltLayer?> MakeAndKeepAsync(string key, Func<Task<BuiltLayer?>> makeAsync, CancellationToken ct)
     {

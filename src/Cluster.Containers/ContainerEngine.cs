@@ -184,6 +184,10 @@ public sealed class ContainerEngine : IDisposable
     /// <summary>Completes when containerd has started, or has failed to. Call it after <see cref="RunAsync"/> has begun.</summary>
     public Task WaitForStartAsync(CancellationToken ct) => _supervisor.WaitForStartAsync(ct);
 
+    /// <inheritdoc cref="ImageStore.CheckAccessAsync"/>
+    public Task<string?> CheckImageAccessAsync(Model.Parsing.ImageReference image, IReadOnlyList<Registry> logins, CancellationToken ct) =>
+        _images.CheckAccessAsync(image, logins, ct);
+
     /// <summary>Verifies that a registry accepts the given settings.</summary>
     /// <exception cref="RuntimeException">The registry rejects them, or is unreachable.</exception>
     public async Task CheckRegistryAsync(Registry registry, CancellationToken ct)

@@ -22,6 +22,7 @@ using Cluster.Manager.NodeRelay;
 using Cluster.Manager.Raft;
 using Cluster.Manager.Registries;
 using Cluster.Manager.Routes;
+using Cluster.Manager.Scopes;
 using Cluster.Manager.Volumes;
 using Cluster.Raft;
 using Cluster.Raft.Members;
@@ -148,6 +149,9 @@ public sealed partial class ManagerRole
         ManagerDescriber describer = new(_raft, _control, sessions, assignments);
         ManagersService managers = new(_control, _raft, _reports, describer, nodeLogs, nodeExec, authorizer);
         CertificateAuthorityService authority = new(_control, authorizer, signer, problems, ids);
+        VolumeDataService volumeData = new(
+            nodeExec, _control.Committed, authorizer, options.NodeId, options.TimeProvider, audit, options.Loggers.CreateLogger<VolumeDataService>());
+        VolumeLabelCheck volumeLabels = new((node, ct) => volumeData.AskAsync(node, new ListNodeVolumesRequest(), ct));
         Server = new RpcServer(new RpcServerOptions
         {
             Endpoints =
@@ -184,9 +188,7 @@ public sealed partial class ManagerRole
                 ImageRelay.BindService(
                     new ImageRelayService(nodeExec, _control.Committed, authorizer, registries) { ReadLatestAsync = _control.ReadForUserAsync }),
                 VolumeRelay.BindService(new VolumeRelayService(nodeExec, _control.Committed, authorizer)),
-                VolumeData.BindService(new VolumeDataService(
-                    nodeExec, _control.Committed, authorizer, options.NodeId, options.TimeProvider,
-                    audit, options.Loggers.CreateLogger<VolumeDataService>())),
+                VolumeData.BindService(volumeData),
                 V1.Usage.BindService(new UsageService(nodeExec, _control, options.TimeProvider)),
                 ClusterStatus.BindService(
                     new Problems.ClusterStatusService(_control, _problems, leader, _serviceCounts, options.NodeId, options.TimeProvider)),
@@ -199,6 +201,7 @@ public sealed partial class ManagerRole
             Protocols = [new PeerStreamService(admission, _raft, options.TimeProvider).Protocol, _dashboardRoute.Protocol],
             PrepareAuthorization = authorizer.PrepareAsync,
             Authorize = authorizer.Authorize,
+            Guard = new ScopeGate(_control, authorizer, audit, volumeLabels, options),
             IsKnown = authorizer.IsKnown,
             IdentityOf = authorizer.AccountOf,
             MaxBodyBytesOf = method => MethodRule.Of(method).MaxBodyBytes,

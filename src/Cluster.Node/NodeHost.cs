@@ -46,6 +46,7 @@ public sealed partial class NodeHost
             Services = [LocalNode.BindService(new LocalNodeService(_lifecycle, options)), .. alwaysServed],
             ServerOfOthers = () => _lifecycle.Manager?.Server ?? throw new RpcException(WhyNoManager(_lifecycle.Status)),
             PrepareAuthorization = (_, peer, ct) => _lifecycle.Manager?.Server.PrepareAuthorizationAsync(LookMethod, peer, ct) ?? default,
+            HeaderOfOthers = Api.Roles.GitSyncOptions.FollowerHeader, // only the manager checks the scope of a build
             Authorize = Authorize,
             OnUnhandled = (method, error) => LogUnhandled(_logger, method, error),
             StopGrace = TimeSpan.FromSeconds(1),

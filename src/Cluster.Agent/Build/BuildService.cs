@@ -21,6 +21,7 @@ internal sealed class BuildService(
         if (!await requestStream.MoveNext(ct) || requestStream.Current.Start is not { } start)
             throw ClusterError.Invalid("the first message must contain the build request").ToRpcException();
         BuildRequest request = Read(start, ToModel);
+        Runtime.RequestScope.Use(context);
         BuildImageResponse end;
         try
         {

@@ -9,6 +9,17 @@ namespace Cluster.Agent.Runtime;
 public static class RequestLogins
 {
     private static readonly AsyncLocal<IReadOnlyList<Registry>?> Present = new();
+    private static readonly AsyncLocal<bool> Alone = new();
+
+    /// <summary>Whether the cluster's own logins must not be tried.</summary>
+    public static bool AreAlone => Alone.Value;
+
+    /// <summary>Uses these credentials and no others until the calling method returns.</summary>
+    public static void UseAlone(IEnumerable<Registry> logins)
+    {
+        Use(logins);
+        Alone.Value = true;
+    }
 
     /// <summary>Uses the credentials until the calling method returns.</summary>
     public static void Use(IEnumerable<Registry> logins) => Present.Value = [.. logins];

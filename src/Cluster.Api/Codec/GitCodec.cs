@@ -57,6 +57,7 @@ public static class GitCodec
             Synced = model.Synced is { } synced ? Encode(synced) : null,
             SyncedAtTicks = model.SyncedAt.Ticks,
             Drift = { model.Drift },
+            Follower = model.Follower,
         };
 
     public static GitSync ToModel(this V1.GitSync proto) =>
@@ -72,6 +73,7 @@ public static class GitCodec
             Synced = proto.Synced is { } synced ? Decode(synced) : null,
             SyncedAt = FieldReader.Time(proto.SyncedAtTicks, "synced_at_ticks"),
             Drift = FieldReader.Texts(proto.Drift),
+            Follower = proto.Follower,
         };
 
     private static V1.GitAttempt Encode(GitAttempt model) =>

@@ -10,6 +10,12 @@ public sealed record GitSyncOptions(string WorkDirectory, string KeyDirectory, s
     /// <summary>The hidden flag of <c>stack deploy</c> that deploys the checkout in the working directory.</summary>
     public const string AttemptFlag = "--git-attempt";
 
+    /// <summary>The variable that tells that command the <see cref="Model.Git.GitSync.Follower"/>, if there is one.</summary>
+    public const string FollowerVariable = "CLUSTER_GIT_FOLLOWER";
+
+    /// <summary>The header with which that command limits each of its calls to the follower's scope.</summary>
+    public const string FollowerHeader = "cluster-git-follower";
+
     /// <summary>That command's exit code for a fault that may be transient: EX_TEMPFAIL of sysexits.h.</summary>
     public const int TransientExitCode = 75;
 }

@@ -87,6 +87,10 @@ public sealed record ManagerRoleOptions
     public Func<Registry, CancellationToken, Task<ClusterError?>> CheckRegistryAsync { get; init; } = static (_, _) =>
         Task.FromResult<ClusterError?>(null);
 
+    /// <summary>Returns why an image's registry does not give it to a client with only the given logins, or null.</summary>
+    public Func<Model.Parsing.ImageReference, IReadOnlyList<Registry>, CancellationToken, Task<string?>> CheckImageAccessAsync { get; init; } =
+        static (_, _, _) => Task.FromResult<string?>("this manager cannot ask registries");
+
     /// <summary>Makes the image lookups that the calling method starts try these logins before the cluster's.</summary>
     public Action<IEnumerable<Registry>> UseLogins { get; init; } = static _ => { };
 

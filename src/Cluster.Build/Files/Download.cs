@@ -30,7 +30,8 @@ internal static class Download
         try
         {
             using SocketsHttpHandler handler = new() { Proxy = new AsciiHostProxy(HttpClient.DefaultProxy) };
-            if (deniesLoopback) handler.ConnectCallback = new LoopbackGuard(handler.Proxy.GetProxy(address)).ConnectAsync;
+            if (deniesLoopback || RequestScope.DeniesHost)
+                handler.ConnectCallback = new LoopbackGuard(handler.Proxy.GetProxy(address), RequestScope.DeniesHost).ConnectAsync;
             using HttpClient client = new(handler) { Timeout = Timeout.InfiniteTimeSpan };
             client.DefaultRequestHeaders.UserAgent.ParseAdd("cluster");
             if (address.UserInfo.Length > 0)

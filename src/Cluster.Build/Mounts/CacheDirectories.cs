@@ -16,9 +16,9 @@ internal sealed class CacheDirectories(string directory, TimeProvider timeProvid
     private readonly Lock _lock = new();
     private readonly List<Use> _uses = [];
 
-    /// <summary>Mounts with another owner, mode or first content get another directory.</summary>
+    /// <summary>Mounts with another owner, mode, first content or scope get another directory.</summary>
     public static string NameOf(RunMount cache) => Convert.ToHexStringLower(SHA256.HashData(
-        Encoding.UTF8.GetBytes($"{cache.Id}\0{cache.Uid}\0{cache.Gid}\0{cache.Mode}\0{cache.From}\0{cache.Source}")));
+        Encoding.UTF8.GetBytes($"{cache.Id}\0{cache.Uid}\0{cache.Gid}\0{cache.Mode}\0{cache.From}\0{cache.Source}"))) + RequestScope.CacheKey;
 
     /// <summary>Waits until all caches of a step are free, and takes them at once, so steps cannot deadlock.</summary>
     public async Task<IDisposable> TakeAsync(IReadOnlyList<RunMount> caches, CancellationToken ct)

@@ -13,7 +13,8 @@ namespace Cluster.Cli.Certificates;
 internal sealed class CertIssueCommand : CliCommand
 {
     public const string GrantForms =
-        "secret:NAME, config:NAME, volume:NAME, network:NAME, image:NAME, registry:HOST, hostname:NAME, port:PORT[-PORT], bind:PATH or host";
+        "secret:NAME, config:NAME, volume:NAME, network:NAME, image:NAME, build:NAME, registry:HOST, "
+            + "hostname:NAME, port:PORT[-PORT], bind:PATH or host";
 
     /// <summary>The password's length in base 36: short enough to type, and too long to guess.</summary>
     private const int PasswordDigits = 16;

@@ -27,7 +27,7 @@ internal sealed class DaemonConnection : ClusterConnection
 
     /// <summary>Selects the daemon on this machine.</summary>
     public DaemonConnection(CliContext context, string socket)
-        : this(context, ContextStore.Default, socket, _ => new RpcChannel(new RpcChannelOptions { Address = RpcAddress.Unix(socket) }))
+        : this(context, ContextStore.Default, socket, _ => Connect(context, socket))
     {
     }
 
@@ -171,6 +171,14 @@ internal sealed class DaemonConnection : ClusterConnection
     public CliException OnlyHere() => new(
         $"this command works only on the local machine, but context {_contextName} is a remote cluster: "
         + (Ssh is null ? "" : "log in to a node and run it there, or ") + $"use --context {ContextStore.Default}");
+
+    private static RpcChannel Connect(CliContext context, string socket)
+    {
+        Metadata? limits = context.Environment(Api.Roles.GitSyncOptions.FollowerVariable) is { Length: > 0 } follower
+            ? new() { { Api.Roles.GitSyncOptions.FollowerHeader, follower } }
+            : null;
+        return new RpcChannel(new RpcChannelOptions { Address = RpcAddress.Unix(socket), DefaultMetadata = limits });
+    }
 
     private RpcChannel Connect(CliContext context, SshContext ssh)
     {

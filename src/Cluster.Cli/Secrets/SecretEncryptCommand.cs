@@ -7,6 +7,7 @@ namespace Cluster.Cli.Secrets;
 internal sealed class SecretEncryptCommand : CliCommand
 {
     private readonly Option<string[]> _recipients;
+    private readonly Option<string> _stack;
     private readonly Argument<string?> _file;
 
     public SecretEncryptCommand(CliContext context)
@@ -17,6 +18,7 @@ internal sealed class SecretEncryptCommand : CliCommand
             "Encrypt to this age recipient, without asking a cluster for its own; can be repeated",
             "-r"
         );
+        _stack = Text("--stack", "Encrypt for this stack only; identities with a scope need that");
         _file = Added(
             new Argument<string?>("FILE")
             {
@@ -29,9 +31,10 @@ internal sealed class SecretEncryptCommand : CliCommand
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         string[] keys = flags.GetValue(_recipients) ?? [];
-        if (keys.Length == 0)
+        string? stack = flags.GetValue(_stack);
+        if (keys.Length == 0 || stack is not null)
         {
-            keys = [(await SecretRecipientCommand.ReadAsync(Context, daemon, ct)).Recipients[0]];
+            keys = [.. keys, (await SecretRecipientCommand.ReadAsync(Context, daemon, stack, ct)).Recipients[0]];
         }
 
         X25519Recipient[] recipients = [.. keys.Distinct(StringComparer.Ordinal).Select(Parse)];

@@ -21,7 +21,7 @@ internal static class SecretInput
         if (isEncrypted)
         {
             // An older manager would only say that the secret is empty.
-            await SecretRecipientCommand.ReadAsync(context, daemon, ct);
+            await SecretRecipientCommand.ReadAsync(context, daemon, stack: null, ct);
         }
         else if (kind == SecretKind.Secret && SecretSpec.IsAgeFile(content))
         {

@@ -11,6 +11,7 @@ internal sealed class SecretRecipientCommand : CliCommand
     private readonly Option<bool> _all;
     private readonly Option<bool> _rotate;
     private readonly Option<bool> _retire;
+    private readonly Option<string> _stack;
 
     public SecretRecipientCommand(CliContext context)
         : base(context, "recipient", "Print the cluster's age recipient: the public key for encrypted secrets")
@@ -18,17 +19,19 @@ internal sealed class SecretRecipientCommand : CliCommand
         _all = Switch("--all", "Also print the previous recipients, whose files are still accepted", "-a");
         _rotate = Switch("--rotate", "Create a new recipient; files for the previous ones are still accepted");
         _retire = Switch("--retire-previous", "Delete the keys of the previous recipients, and refuse their files");
+        _stack = Text("--stack", "Print the recipient of this stack, whose files no other stack can use");
     }
 
     /// <summary>Returns the cluster's recipients, with the current one first.</summary>
     public static async Task<SecretRecipients> ReadAsync(
         CliContext context,
         DaemonConnection daemon,
+        string? stack,
         CancellationToken ct
     )
     {
         SecretRecipients response = await daemon.CallAsync(() =>
-            daemon.Control.GetSecretRecipientsAsync(new GetSecretRecipientsRequest(), daemon.Soon(ct))
+            daemon.Control.GetSecretRecipientsAsync(new() { Stack = stack ?? "" }, daemon.Soon(ct))
         );
         if (response.Created)
         {
@@ -40,6 +43,12 @@ internal sealed class SecretRecipientCommand : CliCommand
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
+        string? stack = flags.GetValue(_stack);
+        if (stack is not null && (flags.GetValue(_rotate) || flags.GetValue(_retire)))
+        {
+            throw new CliException("the recipients of all stacks change with the cluster's: leave --stack out");
+        }
+
         SecretRecipients response = (flags.GetValue(_rotate), flags.GetValue(_retire)) switch
         {
             (true, true) => throw new CliException(
@@ -47,7 +56,7 @@ internal sealed class SecretRecipientCommand : CliCommand
             ),
             (true, false) => await RotateAsync(daemon, ct),
             (false, true) => await RetireAsync(daemon, ct),
-            _ => await ReadAsync(Context, daemon, ct),
+            _ => await ReadAsync(Context, daemon, stack, ct),
         };
         foreach (string recipient in response.Recipients.Take(flags.GetValue(_all) ? int.MaxValue : 1))
         {

@@ -20,6 +20,7 @@ internal sealed class ArchiveLoader(BlobStore blobs, ImageInstaller installer, s
                 return new PrefixedStream(default, content);
             }, ContainerdClient.UnderLease(lease), ct), ct);
         List<(string Name, DescriptorDocument Target)> named = ArchiveNames.Of(index);
+        foreach ((string name, _) in named.Where(static image => !ImageNames.IsId(image.Name))) RequestScope.RequireName(name);
         foreach ((string Name, DescriptorDocument Target) image in named.ToArray())
         {
             try

@@ -55,6 +55,13 @@ internal sealed class ImagePuller(
         return found is not null ? found.Target.Digest! : await AskRegistryAsync(image, reason, source => source.DigestAsync(image, ct), ct);
     }
 
+    /// <summary>Asks the registry whether it gives the image to a client with only these logins.</summary>
+    public async Task CheckAccessAsync(ImageReference image, IEnumerable<Model.Objects.Registry> logins, CancellationToken ct)
+    {
+        RequestLogins.UseAlone(logins);
+        await AskRegistryAsync(image, reason: "", source => source.DigestAsync(image, ct), ct);
+    }
+
     /// <summary>Returns the platforms that the image declares, without pulling it.</summary>
     public async Task<ValueList<ImagePlatform>> PlatformsAsync(ImageReference image, CancellationToken ct)
     {

@@ -91,6 +91,20 @@ internal sealed partial class ImageStore(
         }
     }
 
+    /// <summary>Returns why the registry does not give the image to a client with only these logins, or null.</summary>
+    public async Task<string?> CheckAccessAsync(ImageReference image, IEnumerable<Model.Objects.Registry> logins, CancellationToken ct)
+    {
+        try
+        {
+            await puller.CheckAccessAsync(image, logins, ct);
+            return null;
+        }
+        catch (Exception e) when (e is RegistryException or ImageFormatException)
+        {
+            return e.Message;
+        }
+    }
+
     public async Task<ValueList<ImagePlatform>> PlatformsAsync(string reference, CancellationToken ct)
     {
         ImageReference image = Parse(reference);

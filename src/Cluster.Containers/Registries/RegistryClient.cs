@@ -204,6 +204,7 @@ internal sealed class RegistryClient : IImageSource, IDisposable
             access = RegistryAccess.None with { Problem = e.Message };
         }
 
+        if (RequestLogins.AreAlone) access = access with { Logins = [] };
         if (RequestLogins.Find(query.Registry) is not { User.Length: > 0 } own) return access;
         return access with { Logins = [new RegistryLogin { User = own.User, Password = own.Password }, .. access.Logins] };
     }

@@ -40,8 +40,12 @@ internal sealed class RegistryTokens(TimeProvider timeProvider)
         return challenge;
     }
 
+    /// <summary>Any other token may have come from a login of the cluster.</summary>
+    private static string KeyOf(ImageReference image, RegistryAction action) =>
+        RequestLogins.AreAlone ? $"alone {LoginKeyOf(image, action)}" : LoginKeyOf(image, action);
+
     /// <summary>The password counts too: all identity tokens have the same user.</summary>
-    private static string KeyOf(ImageReference image, RegistryAction action) => RequestLogins.Find(image.Domain) is { } login
+    private static string LoginKeyOf(ImageReference image, RegistryAction action) => RequestLogins.Find(image.Domain) is { } login
         ? $"{image.Domain}/{image.Path} {action} {login.User} "
             + Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(login.Password)))
         : $"{image.Domain}/{image.Path} {action}";

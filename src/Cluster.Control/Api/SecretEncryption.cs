@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.Security.Cryptography;
+using System.Text;
 using Cluster.Age;
 using Cluster.Model.Validation;
 
@@ -26,8 +28,22 @@ public static class SecretEncryption
     private static ClusterError TooOld => FeatureLevels.TooLow("secrets cannot be encrypted");
 
     /// <summary>Returns the public keys, <c>age1…</c>, with the current one first.</summary>
-    public static IEnumerable<string> RecipientsOf(ClusterRecord cluster) =>
-        IdentitiesOf(cluster).Select(static identity => identity.Recipient);
+    /// <param name="stack">Selects the keys of one stack. Empty selects those of the whole cluster.</param>
+    public static IEnumerable<string> RecipientsOf(ClusterRecord cluster, string stack = "") =>
+        IdentitiesOf(cluster, stack).Select(static identity => identity.Recipient);
+
+    /// <summary>Whether an age file opens with the keys of a stack alone.</summary>
+    public static bool IsForStack(ClusterRecord cluster, string stack, ReadOnlySpan<byte> file)
+    {
+        try
+        {
+            return stack.Length > 0 && AgeFile.Decrypt(file, IdentitiesOf(cluster, stack)) is not null;
+        }
+        catch (AgeException)
+        {
+            return false;
+        }
+    }
 
     /// <summary>Gives a cluster that has no identity its first one. That is the case after an upgrade.</summary>
     /// <param name="identity">A random key.</param>
@@ -98,7 +114,10 @@ public static class SecretEncryption
         string problem;
         try
         {
-            if (AgeFile.Decrypt(spec.Content.AsSpan(), IdentitiesOf(cluster)) is { } content)
+            X25519Identity[] ofStack = spec.Labels.Get(StackRecord.Label) is { } stack
+                ? IdentitiesOf(cluster, stack)
+                : [];
+            if (AgeFile.Decrypt(spec.Content.AsSpan(), [.. IdentitiesOf(cluster, ""), .. ofStack]) is { } content)
             {
                 return ImmutableArray.Create(content);
             }
@@ -119,6 +138,13 @@ public static class SecretEncryption
         );
     }
 
-    private static X25519Identity[] IdentitiesOf(ClusterRecord cluster) =>
-        [.. cluster.SecretIdentities.Reverse().Select(static identity => new X25519Identity([.. identity.Key]))];
+    private static X25519Identity[] IdentitiesOf(ClusterRecord cluster, string stack) =>
+        [.. cluster.SecretIdentities.Reverse().Select(identity => new X25519Identity(KeyOf(identity, stack)))];
+
+    /// <summary>The key of a stack is derived, so it is rotated, retired and backed up with the cluster's.</summary>
+    private static byte[] KeyOf(SecretIdentity identity, string stack)
+    {
+        byte[] key = [.. identity.Key];
+        return stack.Length == 0 ? key : HMACSHA256.HashData(key, Encoding.UTF8.GetBytes($"cluster.stack.age {stack}"));
+    }
 }

@@ -16,11 +16,13 @@ public static class GitSourceCommands
     public static readonly RequestKind<StackRecord> SteerRequest = FollowRequest with { Operation = "stack.git.steer" };
 
     /// <summary>Stores or replaces the source and requests a sync. A new stack has no members until then.</summary>
+    /// <param name="follower">See <see cref="GitSync.Follower"/>.</param>
     public static Result<StackRecord> Follow(
         WorkingTransaction transaction,
         string name,
         GitSource source,
-        IIdSource ids
+        IIdSource ids,
+        string follower = ""
     )
     {
         if (transaction.Cluster is not { FeatureLevel: >= FeatureLevels.Third })
@@ -55,6 +57,7 @@ public static class GitSourceCommands
         GitSync next = git with
         {
             Source = KeepHostKeys(git.Source, source),
+            Follower = follower,
             Request = git.Request + 1,
             RequestPrunes = false,
             PausedBecause = "",

@@ -19,10 +19,15 @@ internal sealed partial class ControlService
     ) =>
         Replies.Of(async () =>
         {
+            if (request.Stack.Length > 0 && Model.Validation.StackSpecValidator.Name(request.Stack) is { } wrongName)
+            {
+                throw wrongName.ToRpcException();
+            }
+
             ClusterRecord cluster = ClusterOf(await control.ReadForUserAsync(context.CancellationToken));
             if (!cluster.SecretIdentities.IsEmpty)
             {
-                return RecipientsOf(cluster);
+                return RecipientsOf(cluster, request.Stack);
             }
 
             SecretIdentity identity = NewSecretIdentity();
@@ -31,7 +36,7 @@ internal sealed partial class ControlService
                 transaction => SecretEncryption.EnsureIdentity(transaction, identity),
                 context.CancellationToken
             );
-            V1.SecretRecipients recipients = RecipientsOf(changed.OrThrow());
+            V1.SecretRecipients recipients = RecipientsOf(changed.OrThrow(), request.Stack);
             recipients.Created = true;
             return recipients;
         });
@@ -61,8 +66,8 @@ internal sealed partial class ControlService
             context
         );
 
-    private static V1.SecretRecipients RecipientsOf(ClusterRecord cluster) =>
-        new() { Recipients = { SecretEncryption.RecipientsOf(cluster) } };
+    private static V1.SecretRecipients RecipientsOf(ClusterRecord cluster, string stack = "") =>
+        new() { Recipients = { SecretEncryption.RecipientsOf(cluster, stack) } };
 
     private Task<V1.SecretRecipients> ChangeRecipientsAsync(
         string requestId,

@@ -25,7 +25,7 @@ internal sealed class LeaderForwarding(LeaderClient leader, Authorizer authorize
         return leader.CallAsync(
             invoker => invoker.AsyncUnaryCall(method, null, options, request),
             _ => handler(request, context),
-            mayForward: !caller.IsForwarded,
+            mayForward: !caller.IsForwarded && !Scopes.GitFollowers.IsSync(context), // another manager would take a sync for root
             context.CancellationToken);
     }
 }

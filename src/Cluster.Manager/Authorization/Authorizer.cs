@@ -241,7 +241,6 @@ internal sealed class Authorizer(ClusterTrust trust, NodeId self, Func<StoreSnap
         }
 
         if (Gate.Check(user, proof.UserId, method, peer) is { StatusCode: not StatusCode.OK } refusal) return refusal;
-        if (user.IsScoped) return new Status(StatusCode.PermissionDenied, $"user {user.Name} is limited to stacks, and {method} is not");
         string? error = access switch
         {
             Access.Reader => null,

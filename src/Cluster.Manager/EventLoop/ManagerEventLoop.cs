@@ -195,6 +195,7 @@ internal sealed partial class ManagerEventLoop : IEventLoopHost, IDisposable
         string actor, RequestId request, RequestKind<T>? kind, Func<WorkingTransaction, Result<T>> command, CancellationToken ct)
     {
         if (!request.IsNone && WhyNoRoom("no change is accepted until space is freed") is { } full) return full;
+        command = CommandGuard.Around(command);
         TaskCompletionSource<(SubmitOutcome Outcome, Result<T> Value)> answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
         Func<WorkingTransaction, Result<T>> audited = ChangeAudit.Around(actor, kind?.Operation, command);
         void Submit() => Core.Submit(actor, request, kind, audited, (outcome, value) => answer.SetResult((outcome, value)));

@@ -21,6 +21,7 @@ internal sealed class GitCommitDeployer(GitSyncOptions options, TimeProvider tim
     /// <returns>Null if the commit was deployed, or if the branch has moved on, which the next poll takes up.</returns>
     public async Task<GitFailure?> DeployAsync(
         string stack,
+        string follower,
         string commit,
         GitRemote remote,
         GitSyncOutput output,
@@ -41,11 +42,12 @@ internal sealed class GitCommitDeployer(GitSyncOptions options, TimeProvider tim
             return new GitFailure(e.Message, e.MayBeTransient);
         }
 
-        return await RunCliAsync(stack, remote.CheckoutDirectory, output, ct);
+        return await RunCliAsync(stack, follower, remote.CheckoutDirectory, output, ct);
     }
 
     private async Task<GitFailure?> RunCliAsync(
         string stack,
+        string follower,
         string checkout,
         GitSyncOutput output,
         CancellationToken ct
@@ -63,7 +65,13 @@ internal sealed class GitCommitDeployer(GitSyncOptions options, TimeProvider tim
             stack,
         ];
         string? error = null;
-        ChildProcess cli = new(command, RuntimeVariables(), checkout, BuildTimeout);
+        Dictionary<string, string> variables = RuntimeVariables();
+        if (follower.Length > 0)
+        {
+            variables[GitSyncOptions.FollowerVariable] = follower;
+        }
+
+        ChildProcess cli = new(command, variables, checkout, BuildTimeout);
         int? exitCode = await cli.RunAsync(line => output.Add(WithoutCheckout(line)), TakeError, time, ct);
         return exitCode switch
         {

@@ -2,6 +2,7 @@ using System.Text;
 using Cluster.Api.Roles;
 using Cluster.Control.Git;
 using Cluster.Manager.EventLoop;
+using Cluster.Manager.Scopes;
 using Cluster.Model.Git;
 using Cluster.Model.Objects;
 using Cluster.Model.States;
@@ -120,6 +121,14 @@ internal sealed partial class GitStackWorker(
         string directory = Path.Combine(options.WorkDirectory, stack.Id.ToString());
         try
         {
+            if (
+                await GitFollowers.CheckPollAsync(control.Committed.Current, stack.Name, stack.Git!, time, ct) is
+                { } denied
+            )
+            {
+                throw new GitException(denied.Message, mayBeTransient: false);
+            }
+
             string keys = Path.Combine(options.KeyDirectory, stack.Id.ToString());
             using GitCredentials credentials = GitCredentials.Write(keys, source, ReadSecret(source));
             GitRemote remote = new(source, credentials, directory, new GitLimits(), time);
@@ -181,6 +190,7 @@ internal sealed partial class GitStackWorker(
             GitSyncRunner.ResetDirectory(directory);
             failure = await new GitCommitDeployer(options, time).DeployAsync(
                 stack.Name,
+                stack.Git!.Follower,
                 attempt.Commit,
                 remote,
                 output,

@@ -24,8 +24,10 @@ internal sealed class GitStacksService(
         Replies.Of(() =>
         {
             GitSource source = request.Source?.ToModel() ?? throw Replies.Refused(ErrorKind.Invalid, "source: missing");
+            Caller caller = authorizer.CallerOf(context);
+            string follower = caller.Scope is null ? "" : caller.Identity.ToString();
             return SubmitAsync(context, request.RequestId, GitSourceCommands.FollowRequest, tx =>
-                GitSourceCommands.Follow(tx, request.Stack, source, ids)
+                GitSourceCommands.Follow(tx, request.Stack, source, ids, follower)
             );
         });
 

@@ -101,7 +101,7 @@ internal sealed partial class VolumeDataService(
         throw Replies.Refused(ErrorKind.Invalid, "volume_request: it has no action that users can ask for");
     }
 
-    private async Task<NodeVolumes> AskAsync(NodeRecord node, ListNodeVolumesRequest request, CancellationToken ct)
+    internal async Task<NodeVolumes> AskAsync(NodeRecord node, ListNodeVolumesRequest request, CancellationToken ct)
     {
         using CancellationTokenSource timeout = new(request.WithSize ? TimeoutWithSize : Timeout, timeProvider);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, ct);

@@ -13,6 +13,9 @@ public sealed record GitSync
 
     public required GitSource Source { get; init; }
 
+    /// <summary>The id of the scoped identity that has set the source. Each sync has its scope. Empty for all others.</summary>
+    public string Follower { get; init; } = "";
+
     /// <summary>Counts the requests of users for a sync. A request deploys even a commit that was tried before.</summary>
     public long Request { get; init; }
 

@@ -10,7 +10,12 @@ public enum GrantKind
     Config,
     Volume,
     Network,
+
+    /// <summary>Running an image, or building on it.</summary>
     Image,
+
+    /// <summary>Giving an image this name: building, tagging, loading and removing it.</summary>
+    Build,
     Registry,
 
     /// <summary>A host name in a route.</summary>
@@ -19,7 +24,7 @@ public enum GrantKind
     /// <summary>A published port, or a range of them.</summary>
     Port,
 
-    /// <summary>A path of the nodes, and everything below it.</summary>
+    /// <summary>A path of the nodes. It contains the grants of the paths below it.</summary>
     Bind,
 
     /// <summary>Everything that reaches the host, including all bind mounts. It has no pattern.</summary>
@@ -39,6 +44,7 @@ public sealed record Grant(GrantKind Kind, string Pattern)
         "volume",
         "network",
         "image",
+        "build",
         "registry",
         "hostname",
         "port",
@@ -55,7 +61,7 @@ public sealed record Grant(GrantKind Kind, string Pattern)
         {
             return ClusterError.Invalid(
                 $"grant: '{text}' is not a grant; you can use secret:NAME, config:NAME, volume:NAME, network:NAME, "
-                    + "image:NAME, registry:HOST, hostname:NAME, port:PORT[-PORT], bind:PATH and host"
+                    + "image:NAME, build:NAME, registry:HOST, hostname:NAME, port:PORT[-PORT], bind:PATH and host"
             );
         }
 

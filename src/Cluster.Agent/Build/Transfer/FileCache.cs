@@ -186,7 +186,9 @@ public sealed class FileCache(string directory, TimeProvider timeProvider, long 
     private string PathOf(ReadOnlySpan<byte> sha256)
     {
         string name = Convert.ToHexStringLower(sha256);
-        return Path.Join(directory, name.AsSpan(0, 2), name);
+
+        // A scoped client could otherwise test for the files of others, or take them, by their hashes.
+        return Path.Join(directory, name.AsSpan(0, 2), name + Runtime.RequestScope.CacheKey);
     }
 
     private static long DiskBytesOf(long length) => (length + BlockBytes - 1) / BlockBytes * BlockBytes;

@@ -19,6 +19,7 @@ internal sealed class ImageArchiveService(IImageStore images, ImageEvents events
     )
     {
         CancellationToken ct = context.CancellationToken;
+        RequestScope.Use(context);
         TransferReceiver receiver = new(
             cache,
             async token => await requestStream.MoveNext(token) ? requestStream.Current : null,

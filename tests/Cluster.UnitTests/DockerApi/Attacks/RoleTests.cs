@@ -15,7 +15,7 @@ public sealed class RoleTests
     private const string Version = "?version=1", Image = "127.0.0.1:1/web:1";
     private const string Spec = $$$$"""{"Name":"web","TaskTemplate":{"ContainerSpec":{"Image":"{{{{Image}}}}"}}}""";
 
-    private static readonly string[] ForLooking =
+    internal static readonly string[] ForLooking =
     [
         "GET /_ping", "GET /configs", "GET /configs/{id}", "GET /containers/json", "GET /containers/{id}/json", "GET /containers/{id}/logs",
         "GET /events", "GET /info", "GET /networks", "GET /networks/{id}", "GET /nodes", "GET /nodes/{id}", "GET /plugins",
@@ -23,7 +23,7 @@ public sealed class RoleTests
         "GET /tasks", "GET /tasks/{id}", "GET /tasks/{id}/logs", "GET /version", "HEAD /_ping",
     ];
 
-    private static readonly string[] ForChanging =
+    internal static readonly string[] ForChanging =
     [
         "DELETE /configs/{id}", "DELETE /networks/{id}", "DELETE /nodes/{id}", "DELETE /secrets/{id}", "DELETE /services/{id}",
         "GET /distribution/{name+}/json", "POST /auth", "POST /configs/create", "POST /configs/{id}/update", "POST /networks/create",
@@ -34,7 +34,7 @@ public sealed class RoleTests
     private static readonly string[] ForAdministering = ["GET /swarm", "GET /swarm/unlockkey", "POST /swarm/update"];
 
     /// <summary>What a request says to be judged at all: one that makes no sense is refused to everybody.</summary>
-    private static readonly Dictionary<string, (string Query, string Body)> Requests = new(StringComparer.Ordinal)
+    internal static readonly Dictionary<string, (string Query, string Body)> Requests = new(StringComparer.Ordinal)
     {
         ["GET /containers/{id}/archive"] = ("?path=/a", ""),
         ["GET /containers/{id}/logs"] = ("?stdout=1", ""),

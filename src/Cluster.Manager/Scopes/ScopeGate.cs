@@ -1,0 +1,83 @@
+using Cluster.Api.Errors;
+using Cluster.Api.Roles;
+using Cluster.Manager.Audit;
+using Cluster.Manager.Authorization;
+using Cluster.Manager.EventLoop;
+using Cluster.Model.Audit;
+using Cluster.Rpc.Server;
+using Grpc.Core;
+using Access = Cluster.Api.V1.Access;
+
+namespace Cluster.Manager.Scopes;
+
+/// <summary>
+/// The one place where scopes are enforced. Every call that this manager answers passes it after <see cref="Authorizer"/>
+/// has checked the role, whether it came directly, from the Docker API or the dashboard, from another manager, or from a
+/// Git sync. The calls of unscoped callers are left alone.
+/// </summary>
+internal sealed class ScopeGate(
+    ManagerEventLoop control,
+    Authorizer authorizer,
+    AuditTrail audit,
+    VolumeLabelCheck volumes,
+    ManagerRoleOptions manager
+) : ICallGuard
+{
+    public ManagerEventLoop Control => control;
+
+    public VolumeLabelCheck Volumes => volumes;
+
+    public ManagerRoleOptions Manager => manager;
+
+    public IGuardedCall? Open(ServerCallContext context)
+    {
+        if (MethodRule.Of(context.Method).Access is Access.Anyone or Access.Node or Access.Peer)
+        {
+            return null;
+        }
+
+        Caller caller = CallerOf(context);
+        if (caller.Scope is not { } scope)
+        {
+            return null;
+        }
+
+        string action = context.Method[(context.Method.LastIndexOf('/') + 1)..];
+        ScopeRule rule = ScopeRules.Of(context.Method);
+
+        ScopedCall call = new(
+            this,
+            rule,
+            caller.User!,
+            scope,
+            reason => audit.Record(caller, AuditKind.Denied, action, TargetOf(reason), reason),
+            context.CancellationToken
+        );
+        if (rule.DeniedBecause is { } because)
+        {
+            throw call.Denied(Denial.Of($"{action} is denied, because {because}")).ToRpcException();
+        }
+
+        context.UserState[typeof(IImageGate)] = call;
+        return call;
+    }
+
+    /// <summary>Returns the object with which a reason begins, such as "service web". Denials of different objects are not merged.</summary>
+    private static string TargetOf(string reason)
+    {
+        string[] words = reason.Split(' ', 3);
+        bool namesObject = words.Length == 3 && words[0].All(char.IsAsciiLetterLower);
+        return namesObject ? $"{words[0]} {words[1].TrimEnd(':')}" : "";
+    }
+
+    private Caller CallerOf(ServerCallContext context)
+    {
+        Caller caller = authorizer.CallerOf(context);
+        if (caller.LocalNode is null || GitFollowers.FollowerOf(context) is not { } follower)
+        {
+            return caller;
+        }
+
+        return GitFollowers.CallerOf(control.Committed.Current, follower, manager.TimeProvider).OrThrow();
+    }
+}

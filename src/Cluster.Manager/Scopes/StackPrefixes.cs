@@ -1,0 +1,75 @@
+using System.IO.Enumeration;
+using Cluster.Model.Identities;
+using Cluster.Model.Validation;
+using Cluster.Store;
+
+namespace Cluster.Manager.Scopes;
+
+/// <summary>
+/// Tells which stack a name such as <c>shop_db</c> belongs to. Stack names may contain the separator, so
+/// <c>shop_test_db</c> fits both <c>shop</c> and <c>shop_test</c>: the longer one has the name, unless the shorter one
+/// uses it already.
+/// </summary>
+internal sealed class StackPrefixes(StoreView store, AccessScope scope)
+{
+    private const string Separator = "_";
+    private const string ImageSeparators = "-_/";
+
+    /// <summary>Case is ignored, because DNS and image names ignore it too.</summary>
+    private readonly Lazy<HashSet<string>> _foreign = new(() =>
+        store
+            .Stacks.Select(static stack => stack.Name)
+            .Where(name => !scope.Covers(name))
+            .ToHashSet(StringComparer.OrdinalIgnoreCase)
+    );
+
+    /// <summary>Returns the stack of the scope that an object's name belongs to, or null.</summary>
+    /// <param name="isUsedBy">Whether another stack already uses the name. Null: only the names of the stacks count.</param>
+    public string? OwnerOf(string name, Func<string, bool>? isUsedBy = null) =>
+        Choose(PrefixesOf(name, Separator), scope.Covers, isUsedBy);
+
+    /// <summary>Whether a repository such as <c>shop-web</c> or <c>shop/web</c> belongs to a stack of the scope.</summary>
+    public bool OwnsRepository(string repository, Func<string, bool> isUsedBy) =>
+        Choose(PrefixesOf(repository, ImageSeparators), CoversInAnyCase, isUsedBy) is not null;
+
+    public bool IsForeignName(string name) => PrefixesOf(name, Separator).Any(_foreign.Value.Contains);
+
+    public bool IsForeignRepository(string repository) =>
+        PrefixesOf(repository, ImageSeparators).Any(_foreign.Value.Contains);
+
+    /// <summary>Whether a name that begins with this text could get the prefix of another stack.</summary>
+    public bool MayBecomeForeign(string start) =>
+        _foreign.Value.Any(stack => (stack + Separator).StartsWith(start, StringComparison.OrdinalIgnoreCase));
+
+    /// <summary>Whether a stack outside the scope could have made the name, even one that no longer exists.</summary>
+    public bool IsAmbiguous(string name) => !PrefixesOf(name, Separator).All(scope.Covers);
+
+    /// <summary>Returns the possible stack names, shortest first.</summary>
+    private static string[] PrefixesOf(string name, string separators) =>
+        [
+            .. Enumerable
+                .Range(0, Math.Min(name.Length, SpecLimits.MaxName + 1))
+                .Where(index => separators.Contains(name[index], StringComparison.Ordinal))
+                .Select(index => name[..index])
+                .Where(TextRules.IsDnsLabel),
+        ];
+
+    private string? Choose(string[] prefixes, Func<string, bool> covers, Func<string, bool>? isUsedBy)
+    {
+        string[] covered = [.. prefixes.Where(covers)];
+        if (covered.Length == 0)
+        {
+            return null;
+        }
+
+        // A pattern also covers stacks that were never deployed, and those take no name from one that was.
+        string own = covered.LastOrDefault(prefix => store.FindStackByName(prefix) is not null) ?? covered[0];
+        bool isTaken = prefixes
+            .Where(_foreign.Value.Contains)
+            .Any(other => other.Length >= own.Length || isUsedBy?.Invoke(other) == true);
+        return isTaken ? null : own;
+    }
+
+    private bool CoversInAnyCase(string stack) =>
+        scope.Stacks.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, stack, ignoreCase: true));
+}

@@ -1,5 +1,4 @@
 using Cluster.Model.Alerts;
-using Cluster.Model.Alerts;
 using Cluster.Model.Audit;
 using Cluster.Model.Csi;
 
@@ -21,8 +20,6 @@ public static class ChangeAudit
         "network",
         "volume",
         "node",
-        "receiver",
-        "silence",
         "cluster",
     ];
 
@@ -101,12 +98,6 @@ public static class ChangeAudit
             ReceiverRecord receiver => new("receiver", receiver.Name, receiver.Spec.TypeName),
             SilenceRecord silence => new("silence", silence.Id.ToString(), AlertWords.SelectorOf(silence.Spec)),
             NodeRecord node => new("node", node.Spec.Name, FactsOf(node, change.Before as NodeRecord)),
-            ReceiverRecord receiver => new("receiver", receiver.Name),
-            SilenceRecord { Spec: var spec } => new(
-                "silence",
-                "",
-                Join(spec.Kind, spec.Subject, spec.Stack, spec.Comment)
-            ),
             ClusterRecord cluster => new("cluster", "", FactsOf(cluster, change.Before as ClusterRecord)),
             _ => null,
         };

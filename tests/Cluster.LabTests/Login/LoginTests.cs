@@ -68,6 +68,7 @@ internal sealed class LoginStory(
         {
             await RevokeOneOfTwoShellsAsync(alice, guest, ct);
             await CreateLinkOnThePageAsync(guest, ct);
+            await LoseManagerAsync(guest, ct);
             await LogInAsJobAsync(ct);
             await OidcProvider.SignOutAsync(alice, ct);
             await LogInOnTheCommandLineAsync(alice, ct);
@@ -150,8 +151,8 @@ internal sealed class LoginStory(
         await guest.ClickAsync("//nav//a[.='Services']", ct);
         await OpenShellAsync(guest, ct);
         Assert.Contains(
-            Lab.LanAddress,
-            await AdminAsync("audit --user corp:alice.dev@example.com", ct),
+            $"\"{Lab.LanAddress}\"",
+            await AdminAsync("audit --user corp:alice.dev@example.com --format json", ct),
             StringComparison.Ordinal
         );
 
@@ -164,7 +165,6 @@ internal sealed class LoginStory(
         await alice.ShowsAsync("was revoked", ct);
     }
 
-    /// <summary>The session is also accepted by each other manager.</summary>
     private async Task CreateLinkOnThePageAsync(Browser admin, CancellationToken ct)
     {
         await admin.ClickAsync("//nav//a[.='Identities']", ct);
@@ -179,6 +179,14 @@ internal sealed class LoginStory(
             StringComparison.Ordinal
         );
         Assert.Contains(Service, (await UserAsync(["service", "ls"], ct)).OrThrow().Output, StringComparison.Ordinal);
+    }
+
+    /// <summary>Nodes begin with the first manager. The session is valid on the others, also at their own port.</summary>
+    private async Task LoseManagerAsync(Browser admin, CancellationToken ct)
+    {
+        await lab.KillDaemonAsync(lab.Managers[0], ct);
+        await admin.VisitAsync($"{Site}/", "guest · administrator", ct);
+        await lab.StartAsync(lab.Managers[0], ct);
 
         await admin.VisitAsync($"{Site}:2379/", "guest · administrator", ct);
         await admin.ClickAsync("//button[.='Log out']", ct);

@@ -82,6 +82,49 @@ public sealed class RevocationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_scope_that_shrinks_ends_open_streams_and_one_that_grows_does_not()
+    {
+        using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        IssueUserCertificateResponse issued = await new ControlClient(_root).IssueUserCertificateAsync(
+            new()
+            {
+                Name = "ci",
+                Role = UserRole.Reader,
+                Stacks = { "shop" },
+                CsrDer = ByteString.CopyFrom(RunningManager.Csr(key)),
+            }
+        );
+        await using RpcChannel ci = _follower.Connect(RunningManager.CertificateOf(issued.CertificateDer.Span, key));
+        using AsyncServerStreamingCall<WatchBatch> watch = await WatchAsync(ci);
+        Task<RpcException> end = EndOfAsync(watch);
+        IdentitiesClient identities = new(_root);
+
+        await identities.UpdateIdentitiesAsync(
+            new()
+            {
+                RequestId = NodeDaemon.NextRequest(),
+                Name = "ci",
+                Add = new() { Stacks = { "blog" } },
+            }
+        );
+        Assert.Equal(
+            ["blog", "shop"],
+            (await new IdentitiesClient(ci).GetOwnIdentityAsync(new())).Identity.Scope.Stacks
+        );
+        Assert.False(end.IsCompleted);
+
+        await identities.UpdateIdentitiesAsync(
+            new()
+            {
+                RequestId = NodeDaemon.NextRequest(),
+                Name = "ci",
+                Remove = new() { Stacks = { "shop" } },
+            }
+        );
+        Assert.Contains("changed the scope of your identity", (await end).Status.Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task An_administrator_revokes_herself_through_the_follower_and_learns_what_she_issued()
     {
         await using RpcChannel ann = _follower.Connect(await _leader.IssueUserAsync("ann", UserRole.Administrator));

@@ -114,7 +114,7 @@ internal sealed class DashboardClient(X509Certificate2? certificate, IPEndPoint 
             return;
         }
 
-        bool isChange = exchange.Method == "POST";
+        bool isChange = exchange.Method == "POST" && !PageSite.IsLongChange(path);
         if (isChange) await _changes.WaitAsync(ct);
         try
         {

@@ -27,7 +27,10 @@ internal sealed class DashboardUser
         _options = options;
         _caller = DelegatedIdentity.ToHeaders(certificate, remote);
         Thumbprint = certificate.Thumbprint;
-        Site = new PageSite(options.TimeProvider, Connect, Describe, person);
+        Site = new PageSite(options.TimeProvider, Connect, Describe, person)
+        {
+            RunCommand = new DelegatedCommands(_caller[0], options).RunAsync,
+        };
     }
 
     public string Thumbprint { get; }

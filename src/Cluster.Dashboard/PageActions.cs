@@ -41,13 +41,19 @@ internal static class PageActions
         "remove-stack" => static (daemon, given, ct) => Silently(RemoveStackAsync(daemon, Get(given, "stack"), ct)),
         "remove" => static (daemon, given, ct) => Silently(RemoveAsync(daemon, Get(given, "service"), ct)),
         "availability" => static (daemon, given, ct) => Silently(ChangeAsync(daemon, Get(given, "node"), Availability(Get(given, "to")), ct)),
+        "node-labels" => Nodes.NodeLabelForm.SaveAsync,
+        "create-secret" => Secrets.SecretActions.CreateAsync,
+        "update-secret" => Secrets.SecretActions.UpdateAsync,
+        "remove-secret" => Secrets.SecretActions.RemoveAsync,
         _ => null,
     };
 
     public static string Get(JsonObject given, string name) =>
-        given[name] is JsonValue value && value.TryGetValue(out string? text) && text.Length > 0
-            ? text
-            : throw new PageError($"the page did not send the {name}: reload it");
+        TextOf(given, name) ?? throw new PageError($"the page did not send the {name}: reload it");
+
+    /// <summary>Returns null if the page sent no such text, or an empty one.</summary>
+    public static string? TextOf(JsonObject given, string name) =>
+        given[name] is JsonValue value && value.TryGetValue(out string? text) && text.Length > 0 ? text : null;
 
     /// <summary>Returns an empty response; the result shows up in the live changes.</summary>
     private static async Task<JsonNode> Silently(Task change)

@@ -31,6 +31,8 @@ internal static class PageQueries
         "images" => static (daemon, _, ct) => ImagesAsync(daemon, ct),
         "routes" => static (daemon, _, ct) => RoutesAsync(daemon, ct),
         "volumes" => VolumeList.ReadAsync,
+        "volume" => VolumeList.ReadOneAsync,
+        "config" => Secrets.SecretActions.ReadConfigAsync,
         "copies" => static (daemon, _, ct) => VolumeList.ReadCopiesAsync(daemon, ct),
         _ => null,
     };

@@ -16,10 +16,16 @@ namespace Cluster.Dashboard;
 /// <param name="viewer">The viewing user. Null means root.</param>
 public sealed class PageSite(TimeProvider time, Func<ClusterConnection> connect, Func<Exception, string?> describe, UserIdentity? viewer)
 {
-    private const int MaxBodyBytes = 1 << 20;
+    private const int MaxBodyBytes = 1 << 20, MaxCommandBytes = 4 << 10;
 
     /// <summary>Otherwise a duplicate property would be detected only when it is accessed.</summary>
     private static readonly JsonDocumentOptions Strictly = new() { AllowDuplicateProperties = false };
+
+    /// <summary>Runs the commands behind the actions on volumes.</summary>
+    public required Volumes.CommandRunner RunCommand { get; init; }
+
+    /// <summary>Whether the request is a change that may take long, and so must not keep others waiting.</summary>
+    public static bool IsLongChange(string path) => path == "volume-command";
 
     /// <summary>Responds even after an error, so that the page can show it.</summary>
     /// <param name="exchange">The browser's request and its response.</param>
@@ -51,6 +57,10 @@ public sealed class PageSite(TimeProvider time, Func<ClusterConnection> connect,
         // The editor parses large files before it calls a manager, and its exports contain the passwords of routes.
         (_, "check" or "deploy" or "export") when viewer is { Role: UserRole.Reader } => exchange.RefuseAsync(
             HttpStatusCode.Forbidden, $"{viewer.Name} has read-only access: the editor requires the operator role", ct),
+        ("POST", "volume-command") when viewer is { Role: UserRole.Reader } => exchange.RefuseAsync(
+            HttpStatusCode.Forbidden, $"{viewer.Name} has read-only access: actions on volumes require the operator role", ct),
+        ("POST", "volume-command") =>
+            FollowAsync(exchange, (_, events, ending) => RunVolumeCommandAsync(exchange, events, ending), ct),
         ("GET", "logs") => FollowAsync(
             exchange, (daemon, events, ending) => new LogFeed(daemon, events, exchange).RunAsync(ending), ct),
         ("GET", _) when PageQueries.Find(path) is { } ask =>
@@ -64,7 +74,7 @@ public sealed class PageSite(TimeProvider time, Func<ClusterConnection> connect,
         ("POST", "shell") => PageShell.TakeInputAsync(exchange, viewer, ct),
         ("GET", _) when PageFile.Find(path) is { } file => exchange.SendFileAsync(file, ct),
         ("POST", _) when PageActions.Find(path) is { } act =>
-            TellAsync(exchange, async daemon => await act(daemon, await ReadAsync(exchange, ct), ct), ct),
+            TellAsync(exchange, async daemon => await act(daemon, await ReadAsync(exchange, MaxBodyBytes, ct), ct), ct),
         _ => exchange.RefuseAsync(HttpStatusCode.NotFound, "not found: reload the page", ct),
     };
 
@@ -110,12 +120,18 @@ public sealed class PageSite(TimeProvider time, Func<ClusterConnection> connect,
         await exchange.SendAsync(status, PageFile.Json, Encoding.UTF8.GetBytes(JsonText.Compact(answer)), ct);
     }
 
-    private static async Task<JsonObject> ReadAsync(PageExchange exchange, CancellationToken ct)
+    private async Task RunVolumeCommandAsync(PageExchange exchange, EventStream events, CancellationToken ct)
     {
-        byte[] body = new byte[MaxBodyBytes];
+        string[] arguments = Volumes.VolumeCommandLine.Of(await ReadAsync(exchange, MaxCommandBytes, ct));
+        await Volumes.CommandFeed.RunAsync(RunCommand, arguments, events, ct);
+    }
+
+    private static async Task<JsonObject> ReadAsync(PageExchange exchange, int maxBytes, CancellationToken ct)
+    {
+        byte[] body = new byte[maxBytes];
         int length = await exchange.Body.ReadAtLeastAsync(body, body.Length, throwOnEndOfStream: false, ct);
         if (length == body.Length)
-            throw new PageError($"the request exceeds {MaxBodyBytes >> 20} MiB: keep large data in the image or a volume");
+            throw new PageError($"the request exceeds {(maxBytes == MaxBodyBytes ? "1 MiB" : $"{maxBytes} bytes")}: keep large data in the image or a volume");
         try
         {
             return JsonNode.Parse(body.AsSpan(0, length), documentOptions: Strictly) as JsonObject

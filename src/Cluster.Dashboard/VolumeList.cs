@@ -20,18 +20,7 @@ internal static class VolumeList
         {
             NodeVolumes answer = nodes.ResponseStream.Current;
             if (answer.Error.Length > 0) errors.Add($"{answer.NodeName}: {answer.Error}");
-            local.AddRange(answer.Volumes.Select(volume => new JsonObject
-            {
-                ["name"] = volume.Name,
-                ["node"] = answer.NodeId,
-                ["size"] = answer.Error.Length > 0 || volume.Storage is not null ? null : volume.SizeBytes,
-                ["createdAt"] = ObjectJson.Milliseconds(volume.CreatedAtTicks),
-                ["storage"] = volume.Storage?.FileSystem,
-                ["isUsed"] = volume.Containers.Count > 0,
-                ["snapshots"] = answer.Snapshots.Count(snapshot => snapshot.Volume == volume.Name),
-                ["services"] = JsonText.Of(answer.Services.GetValueOrDefault(volume.Name, "")
-                    .Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)),
-            }));
+            local.AddRange(answer.Volumes.Select(volume => Of(volume, answer)));
         }
 
         return new JsonObject
@@ -40,6 +29,34 @@ internal static class VolumeList
             ["errors"] = JsonText.Of(errors),
             ["csi"] =
                 new JsonArray([.. (await daemon.Csi.ListAsync(ct)).Select(static volume => Of(volume.ToProto()))]),
+        };
+    }
+
+    /// <summary>Returns one volume with its snapshots. The volume is null if the node does not have it.</summary>
+    /// <param name="daemon">A connection with the viewer's permissions.</param>
+    /// <param name="of">The volume's name and its node's id, as <c>NAME/NODE</c>.</param>
+    /// <param name="ct">Cancels the call.</param>
+    public static async Task<JsonNode> ReadOneAsync(ClusterConnection daemon, string of, CancellationToken ct)
+    {
+        if (of.Split('/') is not [{ Length: > 0 } name, { Length: > 0 } node]) throw new PageError("the address lacks the volume or its node");
+        using AsyncServerStreamingCall<NodeVolumes> nodes =
+            daemon.VolumeData.ListNodeVolumes(new() { Node = node, Volume = name, WithSize = true }, daemon.Soon(ct));
+        NodeVolumes answer = await nodes.ResponseStream.MoveNext(ct) ? nodes.ResponseStream.Current : new();
+        Volume? volume = answer.Volumes.FirstOrDefault(one => one.Name == name);
+        if (volume is null && answer.Error.Length > 0) throw new PageError($"{answer.NodeName}: {answer.Error}");
+        IEnumerable<JsonObject> snapshots = answer.Snapshots
+            .Where(snapshot => snapshot.Volume == name && !Model.Volumes.VolumeSnapshotNames.IsCopy(snapshot.Name))
+            .Select(static snapshot => new JsonObject
+            {
+                ["name"] = snapshot.Name,
+                ["at"] = ObjectJson.Milliseconds(snapshot.TakenAtTicks),
+                ["size"] = snapshot.SizeBytes,
+            });
+        return new JsonObject
+        {
+            ["volume"] = volume is null ? null : Of(volume, answer),
+            ["snapshots"] = new JsonArray([.. snapshots]),
+            ["nodeError"] = answer.Error,
         };
     }
 
@@ -64,6 +81,19 @@ internal static class VolumeList
                 [.. state.Volume.Holders.Where(static holder => !holder.Leaving).Select(holder => Of(holder, state.Health, now))]),
         })]);
     }
+
+    private static JsonObject Of(Volume volume, NodeVolumes node) => new()
+    {
+        ["name"] = volume.Name,
+        ["node"] = node.NodeId,
+        ["size"] = node.Error.Length > 0 || volume.Storage is not null ? null : volume.SizeBytes,
+        ["createdAt"] = ObjectJson.Milliseconds(volume.CreatedAtTicks),
+        ["storage"] = volume.Storage?.FileSystem,
+        ["isUsed"] = volume.Containers.Count > 0,
+        ["snapshots"] = node.Snapshots.Count(snapshot => snapshot.Volume == volume.Name),
+        ["services"] = JsonText.Of(node.Services.GetValueOrDefault(volume.Name, "")
+            .Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)),
+    };
 
     /// <param name="health">Null from a leader of the last release.</param>
     private static JsonObject Of(VolumeHolder holder, VolumeHealth? health, long now)

@@ -1,5 +1,6 @@
 using Cluster.Cli.Contexts;
 using Cluster.Cli.Ssh;
+using Cluster.Dashboard.Volumes;
 using Cluster.Rpc;
 
 namespace Cluster.Cli.Connection;
@@ -29,6 +30,7 @@ internal static class ConnectionChoice
         string? identity = ValueOf(flags, Identity);
         if (new[] { ValueOf(flags, Socket), name, identity }.Count(way => way is not null) > 1)
             throw new CliException("give one of --socket, --context and --identity");
+        if (name == DelegatedContext.Name) return OpenDelegated(context);
         if (ValueOf(flags, Host) is { } sshHosts && SshAddress.HasScheme(sshHosts)) return OpenSshHosts(flags, context, sshHosts);
         IReadOnlyList<string>? hosts = ValueOf(flags, Host) is { } host ? ParseHosts(host) : null;
         if (identity is not null) return new DaemonConnection(context, identity, () => At(IdentityBundle.Read(identity), hosts));
@@ -61,6 +63,15 @@ internal static class ConnectionChoice
 
     /// <summary>Returns the value of <c>--context</c>, or null.</summary>
     public static string? ContextNamedIn(ParseResult flags) => ValueOf(flags, Context);
+
+    private static DaemonConnection OpenDelegated(CliContext context)
+    {
+        if (context.Environment(DelegatedContext.HeaderVariable)?.Split(':', 2) is not [var header, var user]
+            || context.Environment(DelegatedContext.SocketVariable) is not { } socket)
+            throw new CliException($"--context {DelegatedContext.Name} is only for commands that the dashboard runs");
+        RpcChannelOptions options = new() { Address = RpcAddress.Unix(socket), DefaultMetadata = new() { { header, user } } };
+        return DaemonConnection.OnBehalf(context, () => new RpcChannel(options));
+    }
 
     private static DaemonConnection OpenSshHosts(ParseResult flags, CliContext context, string hosts)
     {

@@ -55,7 +55,7 @@ internal sealed class DaemonConnection : ClusterConnection
     }
 
     /// <summary>Whether the connection is remote, in which case machine-local calls are unavailable.</summary>
-    public bool IsRemote { get; }
+    public bool IsRemote { get; private init; }
 
     /// <summary>The socket of the daemon on this machine, or null if the connection goes elsewhere.</summary>
     public string? SocketPath => _socket;
@@ -117,6 +117,10 @@ internal sealed class DaemonConnection : ClusterConnection
     /// <summary>Selects the daemon of another machine, through a channel to its local socket.</summary>
     public static DaemonConnection Through(CliContext context, Func<RpcChannel> open) =>
         new(context, ContextStore.Default, socket: null, _ => open());
+
+    /// <summary>Selects this machine's manager for a remote user, to whom machine-local calls are unavailable.</summary>
+    public static DaemonConnection OnBehalf(CliContext context, Func<RpcChannel> open) =>
+        new(context, ContextStore.Default, socket: null, _ => open()) { IsRemote = true };
 
     public DateTime Within(TimeSpan timeout) => _context.Time.GetUtcNow().UtcDateTime + timeout;
 

@@ -52,6 +52,10 @@ export function button(label, subject, action, given, {question, consequence, ki
       {type: 'button', key: label, class: kind, 'aria-disabled': pending.has(what) && 'true', onclick}, label);
 }
 
+/** A button that opens a form or a dialog of its own, for those who may make changes. */
+export const formButton = (label, onclick, kind) => cluster.viewer.mayChange
+  && h('button', {type: 'button', key: label, class: kind, onclick}, label);
+
 /** Opens a dialog, which is removed when it is closed. */
 export function open(label, ...content) {
   const dialog = document.createElement('dialog');

@@ -1,8 +1,9 @@
 // The receivers of alerts with their delivery status, and the silences. The page never gets a URL or a credential back.
 
-import {act, confirm, dismiss, notify, open, send} from './actions.js';
+import {act, confirm, dismiss, notify, send} from './actions.js';
 import {cluster, detail, redraw, View} from './cluster.js';
-import {h, patch} from './dom.js';
+import {h} from './dom.js';
+import {openForm} from './form.js';
 import {t} from './language.js';
 import {card, loaded, table, title} from './parts.js';
 import {code, nothing, number, quiet, reason, state, when} from './text.js';
@@ -35,55 +36,7 @@ function refresh() {
   redraw();
 }
 
-/** A field is {name, label, hint}, and perhaps 'options', an input 'type', 'isLong', or a first 'value'. */
-function control({name, options, type, isLong, value}, isRefused) {
-  const common = {name, 'aria-invalid': isRefused && 'true', 'aria-describedby': `${name}-hint`};
-  if (options) return h('select', common, options.map(([key, label]) => h('option', {key, value: key}, label)));
-  const typed = {...common, spellcheck: 'false', autocapitalize: 'off'};
-  if (isLong) return h('textarea', {...typed, rows: 2});
-  return h('input', {...typed, type, value, autocomplete: type === 'password' ? 'new-password' : 'off'});
-}
-
-function field(one, refusal) {
-  const {name, label, hint, type} = one;
-  const isRefused = refusal.field === name;
-  const note = h('span', {id: `${name}-hint`, class: isRefused ? 'reason' : 'quiet'}, isRefused ? refusal.error : hint);
-  return type === 'checkbox'
-    ? h('label', {class: 'option', key: name}, h('input', {type, name}), label, note)
-    : h('label', {class: 'field', key: name}, h('span', null, label), control(one, isRefused), note);
-}
-
-/** Opens a form whose fields may depend on its values. */
-function form(heading, action, fieldsOf) {
-  let values = {};
-  let refusal = {};
-  let isPending = false;
-  const draw = () => patch(dialog, [content()]);
-  const onchange = event => {
-    values = Object.fromEntries(new FormData(event.currentTarget));
-    draw();
-  };
-  const onsubmit = async event => {
-    event.preventDefault();
-    values = Object.fromEntries(new FormData(event.currentTarget));
-    isPending = true;
-    draw();
-    refusal = await send(action, values);
-    isPending = false;
-    refresh();
-    if (!refusal.error) return dialog.close();
-    draw();
-    dialog.querySelector('[aria-invalid]')?.focus();
-  };
-  const content = () => h('form', {onsubmit, onchange, class: 'edit'},
-    h('h2', {key: 'title'}, heading),
-    fieldsOf(values).filter(Boolean).map(one => field(one, refusal)),
-    refusal.error && !refusal.field && h('p', {key: 'refusal', class: 'reason', role: 'alert'}, refusal.error),
-    h('div', {key: 'actions', class: 'actions'},
-      h('button', {type: 'button', onclick: () => dialog.close()}, t('Cancel')),
-      h('button', {disabled: isPending, class: 'primary'}, t('Save'))));
-  const dialog = open(heading, content());
-}
+const form = (heading, action, fields) => openForm(heading, {fields, submit: values => send(action, values).finally(refresh)});
 
 function receiverFields({type = 'webhook'}) {
   const isMail = type === 'smtp';
@@ -104,7 +57,7 @@ function receiverFields({type = 'webhook'}) {
     {name: 'username', label: t('User'), hint: t('Only if the server requires a login')},
     {name: 'password', label: t('Password'), type: 'password'},
     !isMail && {name: 'token', label: t('Bearer token'), type: 'password'},
-    {name: 'ca-cert', label: t('CA certificate'), isLong: true, hint: t('In PEM, for a server with a private CA')},
+    {name: 'ca-cert', label: t('CA certificate'), rows: 2, hint: t('In PEM, for a server with a private CA')},
   ];
 }
 
@@ -175,7 +128,7 @@ const silenceTable = silences => table('silences', silences, [
 customElements.define('alerts-view', class extends View {
   render() {
     const alerts = detail('alerts', '', {every: 5000, version});
-    const addSilence = () => form(t('Add silence'), 'add-silence', () => silenceFields(alerts.value.kinds));
+    const addSilence = () => form(t('Add silence'), 'add-silence', silenceFields(alerts.value.kinds));
     const addReceiver = () => form(t('Add receiver'), 'add-receiver', receiverFields);
     const actions = alerts.value && [
       cluster.viewer.mayChange && press(t('Add silence'), addSilence),

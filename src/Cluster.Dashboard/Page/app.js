@@ -22,7 +22,7 @@ const groups = [
   [
     ['nodes', t('Nodes'), 'nodes-view', 'node-view'],
     ['networks', t('Networks'), 'networks-view', 'network-view'],
-    ['volumes', t('Volumes'), 'volumes-view'],
+    ['volumes', t('Volumes'), 'volumes-view', 'volume-view'],
     ['images', t('Images'), 'images-view'],
     ['secrets', t('Secrets and configs'), 'secrets-view'],
   ],

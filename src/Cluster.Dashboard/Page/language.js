@@ -1,6 +1,6 @@
-// Translation. The English text is the key, and each other language has dictionaries: de.js, and de-insight.js for
-// the charts, the timeline, the request path and the shell. A test finds texts that lack a translation, so the
-// texts in calls of t and tn must be literals in single quotes.
+// Translation. The English text is the key, and each other language has dictionaries, such as de.js and one de-AREA.js
+// for each larger area. A test finds texts that lack a translation, so the texts in calls of t and tn must be
+// literals in single quotes.
 
 export const languages = {en: 'English', de: 'Deutsch'};
 
@@ -28,7 +28,7 @@ const wanted = [new URLSearchParams(location.search).get('language'), preference
 /** For Intl and toLocaleString. */
 export const language = wanted.map(name => name?.split('-')[0]).find(name => Object.hasOwn(languages, name)) ?? 'en';
 
-const dictionaries = ['-alerts', '-identities', '-insight', '-login', ''];
+const dictionaries = ['-actions', '-alerts', '-identities', '-insight', '-login', ''];
 const files = language === 'en' ? [] : dictionaries.map(suffix => `./${language}${suffix}.js`);
 const dictionary = new Map((await Promise.all(files.map(file => import(file))))
   .flatMap(module => Object.entries(module.default)));

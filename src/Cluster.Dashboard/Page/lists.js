@@ -7,6 +7,7 @@ import {t, tn} from './language.js';
 import {
   card, facts, filter, gone, loaded, nodeLink, outside, serviceLink, some, stackLink, table, taskLink, taskName, title,
 } from './parts.js';
+import {createButton, fileButtons} from './secret-actions.js';
 import {
   byName, bytes, code, fact, imageName, lines, mark, nothing, number, quiet, reason, state, tag, when,
 } from './text.js';
@@ -121,7 +122,7 @@ class NetworkView extends View {
 
 customElements.define('network-view', NetworkView);
 
-function copiesOf(managed) {
+export function copiesOf(managed) {
   if (!managed) return quiet(t('none'));
   const holder = ({node, at, isSyncing, staleBecause}) => [
     h('div', {class: 'beside'},
@@ -140,11 +141,18 @@ function copiesOf(managed) {
   ];
 }
 
-/** One line for each scheduled job that backs up the volume, alone or with the whole cluster. */
-function backupsOf(volume, backupJobs) {
+const scheduledBackups = () => cluster.all('service').filter(service => service.backup && service.schedule);
+
+/** The scheduled jobs that back up the volume, alone or with the whole cluster. */
+export function backupJobsOf(volume, backupJobs = scheduledBackups()) {
   const isInClusterBackups = !volume.storage && volume.services.length > 0;
-  const jobs = backupJobs.filter(
+  return backupJobs.filter(
     ({backup}) => backup.kind === 'cluster' ? isInClusterBackups : backup.volume === volume.name);
+}
+
+/** One line for each of those jobs. */
+export function backupsOf(volume, backupJobs) {
+  const jobs = backupJobsOf(volume, backupJobs);
   if (jobs.length === 0) return quiet(t('not scheduled'));
   return lines(jobs.map(({id, name, backup, job: {lastSuccess, isFailing}}) => {
     // A cluster backup cannot have a volume that was created after it.
@@ -162,22 +170,24 @@ const size = {
 };
 const snapshots = {name: t('Snapshots'), kind: 'number', cell: one => one.snapshots > 0 && number(one.snapshots)};
 
+export const volumeUsers = volume => volume.services.length > 0 ? some(volume.services, serviceNamed)
+  : quiet(volume.isUsed ? t('a container') : t('unused'));
+
+/** Counts the changes of volumes that this page has made, after which the nodes are asked again. */
+export const volumeChanges = {count: 0};
+
 /** The nodes measure their volumes for this list, so it is read only once a minute. */
 export function volumeTables(node, {matches, unless} = everything) {
   const managed = detail('copies', '', {every: 5000}).value ?? [];
-  const backupJobs = cluster.all('service').filter(service => service.backup && service.schedule);
+  const backupJobs = scheduledBackups();
   const isWanted = one => matches(`${one.name} ${one.driver ?? cluster.nodeName(one.node)}`);
   const homes = managed.map(volume => volume.name + volume.node).join();
-  return loaded(detail('volumes', node, {version: homes, every: 60000}), ({local, csi, errors}) => [
+  return loaded(detail('volumes', node, {version: homes + volumeChanges.count, every: 60000}), ({local, csi, errors}) => [
     errors.length > 0 && h('div', {class: 'banner waiting', key: 'errors'}, h('div', null, lines(errors.slice(0, 5)))),
     card(t('Local volumes'), table('volumes', local.filter(isWanted), [
-      name,
+      {...name, cell: one => h('a', {href: `#/volumes/${one.name}/${one.node}`}, one.name)},
       {name: t('Node'), sort: one => cluster.nodeName(one.node), cell: one => nodeLink(one.node)},
-      {
-        name: t('Used by'),
-        cell: one => one.services.length > 0 ? some(one.services, serviceNamed)
-          : quiet(one.isUsed ? t('a container') : t('unused')),
-      },
+      {name: t('Used by'), cell: volumeUsers},
       {
         name: t('Replicas'),
         cell: one => copiesOf(managed.find(other => other.name === one.name && other.node === one.node)),
@@ -247,10 +257,12 @@ export const imageTable = (node, {matches, unless} = everything) => loaded(detai
 
 page('images-view', t('Images'), t('Name'), search => card(null, imageTable('', search)));
 
+const servicesWithFile = ({kind, name}) => cluster.all('service').filter(service =>
+  service.files.includes(`${kind} ${name}`) || (kind === 'secret' && service.routeFiles.includes(name)));
+
 /** The cluster's own secrets have a colon in their names. Routes from labels use them too. */
 function fileUsers({kind, name}) {
-  const services = cluster.all('service').filter(service => service.files.includes(`${kind} ${name}`)
-    || (kind === 'secret' && service.routeFiles.includes(name)));
+  const services = servicesWithFile({kind, name});
   if (!name.includes(':')) return users(services);
   return services.length > 0 ? [users(services), h('div', {class: 'quiet'}, t('route certificate'))]
     : quiet(t('the cluster, for route certificates'));
@@ -263,12 +275,14 @@ page('secrets-view', t('Secrets and configs'), t('Name'), ({matches, unless}) =>
     {name: t('Used by'), kind: 'wide', cell: fileUsers},
     {name: t('Revision'), kind: 'number', cell: file => number(file.revision)},
     {name: t('Updated'), kind: 'time', sort: file => -file.updatedAt, cell: file => when(file.updatedAt)},
+    cluster.viewer.mayChange
+      && {name: '', cell: file => h('div', {class: 'actions'}, fileButtons(file, servicesWithFile(file)))},
   ], {empty: unless(empty)});
   return [
-    card([t('Secrets'), quiet(t('Secret values are never shown.'))], files('secret', nothing(
+    card([t('Secrets'), quiet(t('Secret values are never shown.')), createButton('secret')], files('secret', nothing(
       t('No secrets yet. A secret is a file that only containers can read:'),
       'openssl rand -hex 16 | cluster secret create db-password -'))),
-    card(t('Configs'), files('config', nothing(
+    card([t('Configs'), createButton('config')], files('config', nothing(
       t('No configs yet. A config provides a non-sensitive file to containers:'),
       'cluster config create site.conf site.conf'))),
   ];

@@ -7,6 +7,7 @@ import {h} from './dom.js';
 import {isOver, loadOf, nodeTones, severity, stateWord} from './judgement.js';
 import {t, tn} from './language.js';
 import {imageTable, volumeTables} from './lists.js';
+import {labelButton} from './node-labels.js';
 import {managers} from './overview.js';
 import {bar, card, facts, filter, gone, lazy, meter, nodeLink, table, tabs, title} from './parts.js';
 import {bytesOf, nodeSilence, nodeTags, obstacleText, sharesOf, usageOf} from './picture.js';
@@ -54,6 +55,7 @@ function actions(node) {
     && button(label, node.name, 'availability', {node: node.id, to}, more);
   return [
     change(t('Activate'), 'active', {kind: 'primary'}),
+    labelButton(node),
     node.availability === 'active' && change(t('Pause'), 'pause'),
     change(t('Drain'), 'drain', {
       question: t('Drain {name}?', {name: node.name}),

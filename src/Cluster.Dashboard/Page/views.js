@@ -14,6 +14,7 @@ import './services.js';
 import './stacks.js';
 import './tasks.js';
 import {byName, nothing, quiet} from './text.js';
+import './volume.js';
 
 const mostResults = 10;
 

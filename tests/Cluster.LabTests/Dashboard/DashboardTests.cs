@@ -82,6 +82,76 @@ public sealed partial class DashboardTests(SmallLabFixture fixture, ITestOutputH
         await Alerts.AlertsPageTour.RunAsync(lab, browser, ct);
     });
 
+    [Fact]
+    public async Task An_operator_manages_secrets_labels_and_backups() => await fixture.RunAsync(output, async (lab, ct) =>
+    {
+        const string Name = "journal", Done = "//dialog//*[@role='status'][.='Done.']";
+        var manager = lab.Managers[0];
+        var repository = Directory.CreateDirectory(Path.Combine(_homes, "repository")).FullName;
+        using var place = await NamespaceThread.StartAsync("dashboard", lab.LanNamespace);
+        await using (var browser = await OpenAsync(lab, place, "vera", "operator", ct))
+        {
+            await OpenAsync(browser, "Nodes", manager, ct);
+            await SubmitAsync(browser, "//main//button[.='Edit labels']", [("labels", "journal=yes")], "//code[.='journal=yes']");
+
+            await OpenAsync(browser, "Secrets and configs", name: null, ct);
+            var row = $"//tr[td[.='{Name}']]";
+            await SubmitAsync(browser, "//button[.='Create a secret']", [("name", Name), ("content", "first")], row);
+            await SubmitAsync(browser, $"{row}//button[.='Update']", [("content", "sécond\nline")], $"{row}/td[.='2']");
+            await ClusterAsync($"service create --name {Name} --constraint node.labels.journal==yes --secret {Name} "
+                + $"--mount source={Name},target=/data lab/web:1");
+            Assert.Equal("sécond\nline", await ShellAsync($"cat /run/secrets/{Name}"));
+
+            await ShellAsync("echo good >/data/rows");
+            await ClusterAsync($"volume backup create --to {repository} --secret {Name} --schedule @yearly {Name}");
+            await OpenAsync(browser, "Volumes", Name, ct);
+            await browser.ClickAsync("//button[.='Back up now']", ct);
+            await CloseWhenDoneAsync(browser);
+            await ShellAsync("echo bad >/data/rows");
+            await browser.ClickAsync("//button[.='Show backups']", ct);
+            await RestoreAsync(browser, "//section[header/h2[.='Backups']]");
+            Assert.Equal("good", await ShellAsync("cat /data/rows"));
+
+            await RestoreAsync(browser, "//tr[contains(., 'before-restore')]");
+            Assert.Equal("bad", await ShellAsync("cat /data/rows"));
+
+            await ClusterAsync($"service rm --wait {Name} backup-{Name}");
+            await browser.RunAsync("location.reload()", ct);
+            await browser.ActAsync(["//header//button[.='Remove']", "//dialog//button[.='Remove']"], Done, ct);
+            Assert.DoesNotContain(Name, await ClusterAsync("volume ls --quiet"), StringComparison.Ordinal);
+            await CloseWhenDoneAsync(browser);
+            await OpenAsync(browser, "Secrets and configs", name: null, ct);
+            await browser.ActAsync([$"{row}//button[.='Remove']", "//dialog//button[.='Remove']"], $"//main[not(.{row})]", ct);
+        }
+
+        await ClusterAsync($"node update --label-rm journal {manager}");
+
+        async Task<string> ClusterAsync(string command) => (await lab.ClusterAsync(command.Split(' '), ct)).OrThrow().Output;
+
+        async Task<string> ShellAsync(string script) =>
+            (await lab.ClusterAsync(["exec", $"{Name}.1", "sh", "-c", script], ct)).OrThrow().Output.Trim();
+
+        async Task SubmitAsync(Browser browser, string button, (string Name, string Text)[] fields, string result)
+        {
+            await browser.ClickAsync(button, ct);
+            foreach (var (name, text) in fields) await browser.TypeAsync($"//dialog//*[@name='{name}']", text, ct);
+            await browser.ActAsync(["//dialog//button[contains(@class, 'primary')]"], result, ct);
+        }
+
+        async Task RestoreAsync(Browser browser, string within)
+        {
+            await browser.ClickAsync($"{within}//button[.='Restore']", ct);
+            await browser.ClickAsync("//dialog//button[.='Restore']", ct);
+            await CloseWhenDoneAsync(browser);
+        }
+
+        async Task CloseWhenDoneAsync(Browser browser)
+        {
+            await browser.HasAsync(Done, ct);
+            await browser.ClickAsync("//dialog//button[.='Close']", ct);
+        }
+    }, more: TimeSpan.FromMinutes(10));
+
     public void Dispose() => Directory.Delete(_homes, recursive: true);
 
     [Fact]

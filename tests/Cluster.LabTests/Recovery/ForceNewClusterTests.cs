@@ -20,11 +20,13 @@ public sealed class ForceNewClusterTests(QuorumLabFixture fixture, ITestOutputHe
         {
             var random = new Random(Repetitions.Seed());
             var untouched = await WebService.CreateAsync(lab, "untouched", ct);
-            var containers = await UntouchedContainers.ListAsync(lab, lab.Hosts, ct);
             var managers = lab.Managers.Select(lab.Connect).ToList();
             using var load = await LabelLoad.StartAsync(managers, random, ct);
             var leader = await QuorumState.LeaderAsync(lab, lab.Managers[0], ct);
             List<string> others = [.. lab.Managers.Where(manager => manager != leader)];
+
+            // The tasks of the other managers move if their daemons take longer to return than the heartbeat allows.
+            var containers = await UntouchedContainers.ListAsync(lab, [.. lab.Hosts.Except(others)], ct);
 
             // What is acknowledged after the first has gone, the one that stays has: without both there is no majority.
             await lab.KillDaemonAsync(others[0], ct);

@@ -42,6 +42,13 @@ public sealed partial class ScopedDashboardTests : IAsyncLifetime
         ["rollback-stack"] = ("POST", "stack", Hidden),
         ["remove-stack"] = ("POST", "stack", Hidden),
         ["availability"] = ("POST", "node", Denied),
+        ["node-labels"] = ("POST", "node", Denied),
+        ["create-secret"] = ("POST", "secret", Denied),
+        ["update-secret"] = ("POST", "secret", Hidden),
+        ["remove-secret"] = ("POST", "secret", Hidden),
+        ["volume-command"] = ("POST", "node", "No such volume"),
+        ["config"] = ("GET", "config", Hidden),
+        ["volume"] = ("GET", "node", "\"volume\":null"),
         ["service"] = ("GET", "service", Hidden),
         ["split"] = ("GET", "service", Hidden),
         ["placement"] = ("GET", "service", Hidden),
@@ -136,7 +143,12 @@ public sealed partial class ScopedDashboardTests : IAsyncLifetime
         foreach ((string path, (string method, string kind, string words)) in Rules)
         {
             string id = _stacks.ForeignIds.GetValueOrDefault(kind, node);
-            string address = path == "audit" ? "/audit" : $"/{path}?of={id}&{kind}={id}&tasks={id}";
+            string address = path switch
+            {
+                "audit" => "/audit",
+                "volume" => $"/volume?of=canary_data/{id}",
+                _ => $"/{path}?of={id}&{kind}={id}&tasks={id}",
+            };
             string? body = method == "POST" ? await BodyAsync(client, path, kind, id) : null;
             (int status, string text) = await DockerPort.AskAsync(client, method, address, body);
 
@@ -193,6 +205,15 @@ public sealed partial class ScopedDashboardTests : IAsyncLifetime
                 ["type"] = "webhook",
                 ["url"] = "http://127.0.0.1:1/",
             },
+            "node-labels" => new() { ["labels"] = "zone=a" },
+            "create-secret" or "update-secret" or "remove-secret" => new()
+            {
+                ["kind"] = "secret",
+                ["name"] = "canary_key",
+                ["id"] = id,
+                ["content"] = "eA==",
+            },
+            "volume-command" => new() { ["action"] = "create-snapshot", ["volume"] = "canary_data" },
             "login-link" => new() { ["role"] = "reader" },
             "add-silence" => new() { ["for"] = "1h" },
             _ => new()

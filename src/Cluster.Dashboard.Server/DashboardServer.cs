@@ -109,6 +109,9 @@ public sealed record DashboardOptions
     /// <summary>The daemon's own socket, to which all work is delegated.</summary>
     public required string NodeSocketPath { get; init; }
 
+    /// <summary>The command line, which carries out the actions on volumes.</summary>
+    public string CliPath { get; init; } = Path.Combine(AppContext.BaseDirectory, "cluster");
+
     /// <summary>The source of request ids.</summary>
     public required IIdSource Ids { get; init; }
 

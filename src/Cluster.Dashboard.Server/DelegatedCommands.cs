@@ -23,8 +23,6 @@ internal sealed class DelegatedCommands(Metadata.Entry caller, DashboardOptions 
 
     private static readonly SemaphoreSlim Places = new(MaxRunning);
 
-    private static string Program => Path.Combine(AppContext.BaseDirectory, "cluster");
-
     /// <inheritdoc cref="CommandRunner"/>
     public async Task<int> RunAsync(
         IReadOnlyList<string> arguments,
@@ -46,7 +44,7 @@ internal sealed class DelegatedCommands(Metadata.Entry caller, DashboardOptions 
         }
         catch (Win32Exception e)
         {
-            await errors.WriteLineAsync($"cluster: this manager cannot start {Program}: {e.Message}");
+            await errors.WriteLineAsync($"cluster: this manager cannot start {options.CliPath}: {e.Message}");
             return FailureCode;
         }
         finally
@@ -57,7 +55,7 @@ internal sealed class DelegatedCommands(Metadata.Entry caller, DashboardOptions 
 
     private ProcessStartInfo Describe(IReadOnlyList<string> arguments)
     {
-        ProcessStartInfo start = new(Program, [.. arguments, "--context", DelegatedContext.Name])
+        ProcessStartInfo start = new(options.CliPath, [.. arguments, "--context", DelegatedContext.Name])
         {
             WorkingDirectory = "/",
             RedirectStandardInput = true,

@@ -114,6 +114,8 @@ public sealed partial class DashboardTests(SmallLabFixture fixture, ITestOutputH
 
             await RestoreAsync(browser, "//tr[contains(., 'before-restore')]");
             Assert.Equal("bad", await ShellAsync("cat /data/rows"));
+            await Eventually.HoldsAsync("the commands ran as the dashboard's user", Eventually.Patience, async _ =>
+                await ClusterAsync("audit --user vera --kind exec") is var trail && trail.Contains(Name, StringComparison.Ordinal) ? null : trail, ct);
 
             await ClusterAsync($"service rm --wait {Name} backup-{Name}");
             await browser.RunAsync("location.reload()", ct);

@@ -48,7 +48,7 @@ public sealed partial class ScopedDashboardTests : IAsyncLifetime
         ["remove-secret"] = ("POST", "secret", Hidden),
         ["volume-command"] = ("POST", "node", "No such volume"),
         ["config"] = ("GET", "config", Hidden),
-        ["volume"] = ("GET", "node", "\"volume\":null"),
+        ["volume"] = ("GET", "node", "is not connected"),
         ["service"] = ("GET", "service", Hidden),
         ["split"] = ("GET", "service", Hidden),
         ["placement"] = ("GET", "service", Hidden),
@@ -101,6 +101,14 @@ public sealed partial class ScopedDashboardTests : IAsyncLifetime
                 Address = new IPEndPoint(IPAddress.Loopback, _port),
                 CertificateAsync = _people.CertifyAsync,
                 NodeSocketPath = _people.Daemon.Socket,
+                CliPath = Path.Combine(
+                    AppContext.BaseDirectory.Replace(
+                        "tests/Cluster.UnitTests",
+                        "src/Cluster.Cli",
+                        StringComparison.Ordinal
+                    ),
+                    "cluster"
+                ),
                 Ids = new SystemIds(),
                 TimeProvider = TimeProvider.System,
                 Logger = NullLogger.Instance,

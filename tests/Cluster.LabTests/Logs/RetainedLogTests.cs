@@ -1,5 +1,6 @@
 using Cluster.LabTests.Docker;
 using Cluster.LabTests.Labs;
+using Cluster.LabTests.Scopes;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -60,6 +61,7 @@ public sealed class RetainedLogTests(SmallLabFixture fixture, ITestOutputHelper 
             await MergeAndFollowAsync(lab, ct);
             await RemoveAsync(lab, ct);
             await LoseNodeAsync(lab, ct);
+            await ReadWithScopeAsync(lab, ct);
             await TurnOffAsync(lab, ct);
         });
 
@@ -149,6 +151,31 @@ public sealed class RetainedLogTests(SmallLabFixture fixture, ITestOutputHelper 
         await lab.RebootAsync("w1", ct);
         await PrintsAsync(lab, ["service", "logs", "--raw", "--removed", Loop], All, ct);
         (await lab.ClusterAsync(["service", "rm", "--wait", Loop], ct)).OrThrow();
+    }
+
+    /// <summary>Another stack has had a service of the same name.</summary>
+    private static async Task ReadWithScopeAsync(Lab lab, CancellationToken ct)
+    {
+        string[] job =
+        [
+            "service",
+            "create",
+            "--name",
+            Loop,
+            "--mode",
+            "replicated-job",
+            "--label",
+            "com.docker.stack.namespace=foreign",
+        ];
+        (await lab.ClusterAsync([.. job, "--entrypoint", "sh", "lab/web:1", "-c", "echo private"], ct)).OrThrow();
+        (await lab.ClusterAsync(["stack", "rm", "foreign"], ct)).OrThrow();
+        await PrintsAsync(lab, ["stack", "logs", "--raw", "foreign"], ["private"], ct);
+
+        using CiMachine ci = new(lab, ct);
+        await ci.LogInAsync("log-reader", "--stack", Stack);
+        Assert.Equal(All, (await ci.RunAsync("cluster", "service", "logs", "--raw", Loop)).OrThrow().Lines);
+        await ci.IsRefusedAsync("foreign", "cluster", "stack", "logs", "foreign");
+        (await lab.ClusterAsync(["cert", "revoke", "log-reader"], ct)).OrThrow();
     }
 
     private static async Task TurnOffAsync(Lab lab, CancellationToken ct)

@@ -68,7 +68,7 @@ public sealed partial class AgentHost(AgentHostOptions options)
         AgentCore core = new(node, file.Loaded);
         options.Others?.Tasks.Begin(node, core.Statuses);
         options.Insight?.Timelines.KeepOnly(file.Loaded.Statuses.Select(static stored => stored.TaskId));
-        options.Logs?.Adopt(core.Assigned.Select(task => Model.Logs.LogSource.Of(task, options.NodeId)));
+        AdoptLogs(core);
         LogStarted(options.Logger, options.NodeId, file.Loaded.Statuses.Length, file.Loaded.Version);
         using CancellationTokenSource stopping = CancellationTokenSource.CreateLinkedTokenSource(ct);
         OneOffs.OneOffTasks oneOffs = new(options.Runtime, options.TimeProvider, stopping.Token);
@@ -174,6 +174,7 @@ public sealed partial class AgentHost(AgentHostOptions options)
         List<AgentStateChange> changes = [];
         List<AgentEffect> effects = [];
         bool isLeaving = false;
+        bool isNewSession = false;
         while (true)
         {
             await WaitForInputAsync(core.NextWake, clock, ct);
@@ -184,6 +185,12 @@ public sealed partial class AgentHost(AgentHostOptions options)
                 if (Answer(input, core, operations) is not { } happened) continue;
                 if (happened is AgentEvent.OperationEnded ended) operations.Ended(ended.OperationId);
                 Take(core.Handle(happened, clock.Now()), changes, effects);
+
+                // The assignments of an older manager lack the stack.
+                isNewSession |= happened is AgentEvent.SessionOpened;
+                if (!isNewSession || happened is not AgentEvent.Received(_, ManagerMessage.Assignments)) continue;
+                AdoptLogs(core);
+                isNewSession = false;
             }
 
             _volumeAssignments = core.VolumeAssignments;
@@ -203,6 +210,8 @@ public sealed partial class AgentHost(AgentHostOptions options)
             effects.Clear();
         }
     }
+
+    private void AdoptLogs(AgentCore core) => options.Logs?.Adopt(core.Assigned.Select(task => Model.Logs.LogSource.Of(task, options.NodeId)));
 
     private static void Take(AgentStep step, List<AgentStateChange> changes, List<AgentEffect> effects)
     {

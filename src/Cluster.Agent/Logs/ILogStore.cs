@@ -6,7 +6,7 @@ namespace Cluster.Agent.Logs;
 /// <summary>The logs of a node's tasks, including those that it retains of removed tasks. Thread-safe.</summary>
 public interface ILogStore
 {
-    /// <summary>Records the sources of logs that lack one, such as those that an older version has started.</summary>
+    /// <summary>Records the source or stack of logs that lack one, such as those from an older version.</summary>
     void Adopt(IEnumerable<LogSource> sources);
 
     /// <summary>Sets the limits. Until the first call, no log is deleted for its age or the configured size.</summary>

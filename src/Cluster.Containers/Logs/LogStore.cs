@@ -19,9 +19,8 @@ internal sealed class LogStore(
     {
         foreach (LogSource source in sources)
         {
-            // A power cut may have left an empty file.
             LogDirectory files = collector.Files(source.TaskId);
-            if (Directory.Exists(files.Path) && new FileInfo(files.Source) is { Exists: false } or { Length: 0 })
+            if (Directory.Exists(files.Path) && IsLacking(files, source))
             {
                 LogSourceFile.TryWrite(files, source);
             }
@@ -55,6 +54,19 @@ internal sealed class LogStore(
         await foreach (LogSearchStep step in new LogSearch(plan, collector, retained, time).RunAsync(ct))
         {
             yield return step;
+        }
+    }
+
+    private static bool IsLacking(LogDirectory files, LogSource source)
+    {
+        try
+        {
+            LogSource? stored = LogSourceFile.Read(files, source.TaskId);
+            return stored is null || (stored.Stack.Length == 0 && source.Stack.Length > 0);
+        }
+        catch (IOException)
+        {
+            return true;
         }
     }
 }

@@ -7,8 +7,8 @@ namespace Cluster.Control.Dispatcher.Assignments;
 /// <summary>
 /// Selects the service labels that a container needs: those that templates (<c>{{.Service.Labels.NAME}}</c>) reference
 /// in the host name, environment, mounts, and templated secrets and configs, or all labels if a template iterates over
-/// them (<c>{{range .Service.Labels}}</c>). No other label is sent to workers, because only managers store labels
-/// encrypted.
+/// them (<c>{{range .Service.Labels}}</c>). A task also gets its stack's label, which the node stores with its log. No
+/// other label is sent to workers, because only managers store labels encrypted.
 /// </summary>
 internal static class ServiceLabelReferences
 {
@@ -16,8 +16,11 @@ internal static class ServiceLabelReferences
     /// <param name="labels">The service's labels.</param>
     /// <param name="task">A task of the service.</param>
     /// <param name="template">The task's template.</param>
-    public static Labels Of(StoreView view, Labels labels, TaskRecord task, TaskTemplate template) =>
-        Of(view, labels, template.Container, withSecrets: task.IsLive());
+    public static Labels Of(StoreView view, Labels labels, TaskRecord task, TaskTemplate template)
+    {
+        Labels referenced = Of(view, labels, template.Container, withSecrets: task.IsLive());
+        return labels.Get(StackRecord.Label) is { } stack ? referenced.With(StackRecord.Label, stack) : referenced;
+    }
 
     public static Labels Of(StoreView view, Labels labels, ContainerSpec container, bool withSecrets)
     {

@@ -134,9 +134,11 @@ public sealed class RetainedLogsTests : IDisposable
         }
 
         _scene.Store.Adopt([new LogSource(new(1), LogScene.Node, new(1), "web", 1, "")]);
+        _scene.Store.Adopt([new LogSource(new(1), LogScene.Node, new(1), "web", 1, "shop")]);
         _scene.Remove(new(1));
         _scene.Remove(new(2));
         Assert.Single(Directory.GetDirectories(_scene.RetainedDirectory));
+        Assert.Equal("shop", Assert.Single(_scene.Retained.List()).Source.Stack);
         Assert.Equal(["task 1"], await LinesAsync("web"));
     }
 

@@ -146,7 +146,9 @@ public sealed class RetainedLogTests(SmallLabFixture fixture, ITestOutputHelper 
         await lab.KillAllAsync("w1", ct);
         CommandResult partial = (await lab.ClusterAsync(["service", "logs", "--removed", Loop], ct)).OrThrow();
         Assert.Empty(partial.Lines);
-        Assert.Matches("^cluster: node w1 .* may be missing", partial.Errors);
+
+        // A node that another test has removed from this lab gets a warning too, which may come first.
+        Assert.Matches("(?m)^cluster: node w1 .* may be missing", partial.Errors);
 
         await lab.RebootAsync("w1", ct);
         await PrintsAsync(lab, ["service", "logs", "--raw", "--removed", Loop], All, ct);

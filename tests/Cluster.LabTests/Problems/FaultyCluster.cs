@@ -46,9 +46,12 @@ internal sealed class FaultyCluster(Lab lab, CancellationToken ct) : IAsyncDispo
     /// <summary>Causes each problem that needs no dead node.</summary>
     public async Task ProvokeAsync()
     {
+        // A slow restart of m2 must not give an alert of its own.
+        await RunAsync("node update --dispatcher-heartbeat 60s");
+        await FillDiskAsync();
+
         // With this heartbeat, the agent of the manager that is cut off has ample time to find another manager.
         await RunAsync("node update --dispatcher-heartbeat 10s --problem-overdue-after 10s");
-        await FillDiskAsync();
         await CreateAsync("files", $"{OnFirst} --mount source=files,target=/data,{Copies}", Sleep);
         await ShowsAsync("volume ls", "3/3");
         await ShellAsync($"mount --bind -o ro {ReplicaDirectory} {ReplicaDirectory}");

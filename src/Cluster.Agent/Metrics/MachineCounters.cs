@@ -6,7 +6,7 @@ namespace Cluster.Agent.Metrics;
 
 /// <summary>The kernel's counters for the whole machine.</summary>
 /// <param name="Usage">The same counters as a container has; the memory limit is the machine's memory.</param>
-/// <param name="DiskUsedBytes">Includes the space that the file system reserves.</param>
+/// <param name="DiskBytes">Excludes the space that the file system reserves, so that the used share is that of df(1).</param>
 internal sealed record MachineCounters(TaskUsage Usage, int Processors, long DiskUsedBytes, long DiskBytes)
 {
     /// <summary>Devices of containers repeat traffic that has already passed the machine's own.</summary>
@@ -29,8 +29,8 @@ internal sealed record MachineCounters(TaskUsage Usage, int Processors, long Dis
             ReadBytes = read,
             WrittenBytes = written,
         };
-        return new MachineCounters(
-            usage, Environment.ProcessorCount, disk.TotalSize - disk.AvailableFreeSpace, disk.TotalSize);
+        long diskUsed = disk.TotalSize - disk.TotalFreeSpace;
+        return new MachineCounters(usage, Environment.ProcessorCount, diskUsed, diskUsed + disk.AvailableFreeSpace);
     }
 
     /// <summary>Sums the devices that have routes, so that a bond and its members do not both count.</summary>

@@ -56,9 +56,7 @@ internal sealed class FaultyCluster(Lab lab, CancellationToken ct) : IAsyncDispo
         await ShowsAsync("volume ls", "3/3");
         await ShellAsync($"mount --bind -o ro {ReplicaDirectory} {ReplicaDirectory}");
 
-        _leader = await QuorumState.LeaderAsync(lab, "m1", ct);
-        _cutOff = _leader == "m3" ? "m2" : "m3";
-        await lab.CutAsync(_leader, _cutOff, ct);
+        await CutOffAManagerAsync(await QuorumState.LeaderAsync(lab, "m1", ct));
 
         // Nothing listens on that port of the lab's own network.
         await RunAsync($"route config --acme https://{Lab.LanAddress}:1/directory");
@@ -80,11 +78,38 @@ internal sealed class FaultyCluster(Lab lab, CancellationToken ct) : IAsyncDispo
         );
     }
 
+    /// <summary>Ends the cut between the managers. On a busy machine, one that reaches both may take the lead before.</summary>
+    public async Task HealOnceReportedAsync(Func<bool> isReported)
+    {
+        await Eventually.HoldsAsync(
+            "the risk to the quorum is reported",
+            Eventually.Patience,
+            async token =>
+            {
+                string third = lab.Managers.Single(manager => manager != _leader && manager != _cutOff);
+                string leader = await QuorumState.LeaderAsync(lab, third, token);
+                if (isReported())
+                {
+                    return null;
+                }
+
+                if (leader == third)
+                {
+                    await lab.HealAsync(_leader, _cutOff, token);
+                    await CutOffAManagerAsync(leader);
+                }
+
+                return $"{leader} leads, and {_leader} is cut off from {_cutOff}";
+            },
+            ct
+        );
+        await lab.HealAsync(_leader, _cutOff, ct);
+    }
+
     /// <param name="moreMemory">The command that the alert about the memory kill has named.</param>
     public async Task RepairAsync(string moreMemory)
     {
         _visitedPath = "";
-        await lab.HealAsync(_leader, _cutOff, ct);
         await ShellAsync($"rm {AgentDirectory}/filler; umount {ReplicaDirectory}");
         await Task.WhenAll(
             ShellAsync(moreMemory),
@@ -191,6 +216,13 @@ internal sealed class FaultyCluster(Lab lab, CancellationToken ct) : IAsyncDispo
         );
         await lab.StartAsync("m2", ct);
         await QuorumState.IsWholeAsync(lab, ct);
+    }
+
+    private async Task CutOffAManagerAsync(string leader)
+    {
+        _leader = leader;
+        _cutOff = leader == "m3" ? "m2" : "m3";
+        await lab.CutAsync(_leader, _cutOff, ct);
     }
 
     private async Task OpenSiteAsync()

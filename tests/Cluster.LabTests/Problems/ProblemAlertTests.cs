@@ -56,8 +56,9 @@ public sealed class ProblemAlertTests(ITestOutputHelper output)
         long start = TimeProvider.System.GetTimestamp();
         await cluster.RunAsync($"alert add hook --webhook {webhook.Url} --wait 2s");
         await cluster.ProvokeAsync();
+        await cluster.HealOnceReportedAsync(() => MessagesOf(webhook, "firing").Select(NameOf).Contains(QuorumAtRisk));
         await WaitForAsync("firing", Provoked);
-        await CheckViewsAsync(lab, MessagesOf(webhook, "firing"), ct);
+        await CheckViewsAsync(lab, MessagesOf(webhook, "firing").Where(static one => NameOf(one) != QuorumAtRisk), ct);
 
         await cluster.RepairAsync(
             MessagesOf(webhook, "firing").Single(static one => one.Kind == "out-of-memory").NextCommand

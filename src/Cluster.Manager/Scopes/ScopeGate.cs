@@ -73,6 +73,12 @@ internal sealed class ScopeGate(
     private Caller CallerOf(ServerCallContext context)
     {
         Caller caller = authorizer.CallerOf(context);
+        if (caller.Scope is null && ForwardedCaller.Read(context.RequestHeaders) is { Scope: not null })
+        {
+            // Its sender was demoted or removed after the call was admitted, and no longer speaks for the user.
+            throw new RpcException(new Status(StatusCode.Unavailable, "the call was not forwarded by a manager"));
+        }
+
         if (caller.LocalNode is null || GitFollowers.FollowerOf(context) is not { } follower)
         {
             return caller;

@@ -1,5 +1,4 @@
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
 
 namespace Cluster.Model.Certificates;
 
@@ -74,12 +73,5 @@ public sealed record UserIdentity(ClusterId ClusterId, string Name, UserRole Rol
         };
         if (role is null || CheckAnyName(subject.Name) is not null) return null;
         return new UserIdentity(subject.ClusterId, subject.Name, role.Value) { IsScoped = subject.Unit is ScopedOperatorUnit or ScopedReaderUnit };
-    }
-
-    private bool PrintMembers(StringBuilder builder)
-    {
-        builder.Append($"ClusterId = {ClusterId}, Name = {Name}, Role = {Role}");
-        if (IsScoped) builder.Append(", IsScoped = True");
-        return true;
     }
 }

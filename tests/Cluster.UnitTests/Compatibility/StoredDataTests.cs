@@ -96,7 +96,10 @@ public abstract class StoredDataTests(string release) : IDisposable
         X509Certificate2Collection browser = X509CertificateLoader.LoadPkcs12CollectionFromFile(
             _stored.PathOf("viewer.p12"), File.ReadAllText(_stored.PathOf("viewer.password")).Trim());
         UserIdentity viewer = UserIdentity.TryRead(Assert.Single(browser, static certificate => certificate.HasPrivateKey))!;
-        Check("people", new JsonArray($"{ops.Person}", $"{viewer}", string.Join(' ', ops.Managers)));
+        Check("people", new JsonArray(Describe(ops.Person), Describe(viewer), string.Join(' ', ops.Managers)));
+
+        // The releases had no scopes.
+        static string Describe(UserIdentity? user) => $"{user}".Replace(", IsScoped = False", "", StringComparison.Ordinal);
     }
 
     /// <summary>And goes on from there, with what is new.</summary>

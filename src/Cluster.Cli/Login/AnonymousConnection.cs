@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography.X509Certificates;
 using Cluster.Api.V1;
 using Cluster.Model.Certificates;
@@ -52,6 +53,7 @@ internal sealed class AnonymousConnection : ClusterConnection
     protected override void Close() => _channel.Dispose();
 
     /// <summary>Nothing secret is sent here, and the response counts only if it has the fingerprint.</summary>
+    [SuppressMessage("Security", "CA5359", Justification = "The caller verifies the root by its fingerprint.")]
     private static async Task<ImmutableArray<byte>> FetchRootAsync(
         CliContext context,
         RpcAddress address,

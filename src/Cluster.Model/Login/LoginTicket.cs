@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 using System.Text;
 using Cluster.Model.Identities;
@@ -37,6 +38,7 @@ public sealed record LoginLink(string Name, LoginRights Rights, TimeSpan Session
 /// <summary>Says where an identity came from, so that it is revoked with its provider or with one of its rules.</summary>
 public sealed record LoginSession(IdentityId Identity, string Provider, ValueList<string> Rules);
 
+[SuppressMessage("Design", "CA1036", Justification = "Only the store orders keys.")]
 public readonly record struct LoginTicketId(UInt128 Value) : ITypedId<LoginTicketId>
 {
     public bool IsNone => Value == UInt128.Zero;

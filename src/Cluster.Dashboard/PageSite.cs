@@ -131,7 +131,11 @@ public sealed class PageSite(TimeProvider time, Func<ClusterConnection> connect,
         byte[] body = new byte[maxBytes];
         int length = await exchange.Body.ReadAtLeastAsync(body, body.Length, throwOnEndOfStream: false, ct);
         if (length == body.Length)
-            throw new PageError($"the request exceeds {(maxBytes == MaxBodyBytes ? "1 MiB" : $"{maxBytes} bytes")}: keep large data in the image or a volume");
+        {
+            string limit = maxBytes == MaxBodyBytes ? "1 MiB" : $"{maxBytes} bytes";
+            throw new PageError($"the request exceeds {limit}: keep large data in the image or a volume");
+        }
+
         try
         {
             return JsonNode.Parse(body.AsSpan(0, length), documentOptions: Strictly) as JsonObject

@@ -57,7 +57,7 @@ class VolumeView extends View {
     const isUsed = volume.isUsed || volume.services.length > 0;
     return [
       !volume.storage && formButton(t('Take a snapshot'), () => this.takeSnapshot()),
-      !isUsed && formButton(t('Remove'), () => this.remove(), 'danger'),
+      !isUsed && formButton(t('Remove'), () => this.removeVolume(), 'danger'),
     ];
   }
 
@@ -71,7 +71,7 @@ class VolumeView extends View {
     });
   }
 
-  async remove() {
+  async removeVolume() {
     const question = t('Remove {name}?', {name: this.subject});
     const consequence = t('Its data, replicas and snapshots are deleted. Its backups are kept.');
     if (!await confirm(question, consequence, t('Remove'), 'danger')) return;

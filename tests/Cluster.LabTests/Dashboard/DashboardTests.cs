@@ -115,10 +115,15 @@ public sealed partial class DashboardTests(SmallLabFixture fixture, ITestOutputH
             await RestoreAsync(browser, "//tr[contains(., 'before-restore')]");
             Assert.Equal("bad", await ShellAsync("cat /data/rows"));
             await Eventually.HoldsAsync("the commands ran as the dashboard's user", Eventually.Patience, async _ =>
-                await ClusterAsync("audit --user vera --kind exec") is var trail && trail.Contains(Name, StringComparison.Ordinal) ? null : trail, ct);
+            {
+                var trail = await ClusterAsync("audit --user vera --kind exec");
+                return trail.Contains(Name, StringComparison.Ordinal) ? null : trail;
+            }, ct);
 
             await ClusterAsync($"service rm --wait {Name} backup-{Name}");
-            await browser.RunAsync("location.reload()", ct);
+            await OpenAsync(browser, "Volumes", name: null, ct);
+            await browser.HasAsync("//body[not(.//dialog)]", ct);
+            await OpenAsync(browser, "Volumes", Name, ct);
             await browser.ActAsync(["//header//button[.='Remove']", "//dialog//button[.='Remove']"], Done, ct);
             Assert.DoesNotContain(Name, await ClusterAsync("volume ls --quiet"), StringComparison.Ordinal);
             await CloseWhenDoneAsync(browser);

@@ -57,6 +57,14 @@ public sealed partial class PageFileTests
         where !Technical.Contains(literal.Groups["text"].Value)
         select $"{script.Name}: {literal.Value}");
 
+    /// <summary>Views are elements, and the page calls these on them, such as <c>remove</c> when the user leaves a view.</summary>
+    [Fact]
+    public void No_view_replaces_a_method_of_elements() => Assert.Empty(
+        from script in Scripts
+        from Match view in ViewClass().Matches(script.Code)
+        from Match method in ElementMethod().Matches(view.Value)
+        select $"{script.Name}: {method.Value}");
+
     [Fact]
     public void Every_file_that_the_page_names_is_embedded() => Assert.Empty(
         from file in Files
@@ -103,6 +111,12 @@ public sealed partial class PageFileTests
 
     [GeneratedRegex(@"['`](?<text>[A-Z][a-z]+)[' .:…]|(?:title|placeholder|'aria-label'): '(?<text>[a-z]+ [^']*)'")]
     private static partial Regex Prose();
+
+    [GeneratedRegex(@"class [\w ]*extends (?:View|HTMLElement) \{$.*?^\}", RegexOptions.Multiline | RegexOptions.Singleline)]
+    private static partial Regex ViewClass();
+
+    [GeneratedRegex(@"^  (?:async )?(?:remove|append|prepend|before|after|replaceWith|insertBefore|matches|closest|click)\(", RegexOptions.Multiline)]
+    private static partial Regex ElementMethod();
 
     [GeneratedRegex(@"\{\w+\}")]
     private static partial Regex Placeholder();

@@ -44,6 +44,8 @@ public sealed class SeveralBuildManagersTests : IAsyncLifetime
     [Fact]
     public async Task A_build_moves_on_when_its_manager_stops_and_later_builds_stay_there()
     {
+        // Without a quorum, no manager accepts an identity.
+        await using RunningManager third = await _first.AddAsync();
         TaskCompletionSource running = new(TaskCreationOptions.RunContinuationsAsynchronously);
         _firstHost.StepAsync = (_, ct) =>
         {

@@ -98,8 +98,9 @@ public abstract class StoredDataTests(string release) : IDisposable
         UserIdentity viewer = UserIdentity.TryRead(Assert.Single(browser, static certificate => certificate.HasPrivateKey))!;
         Check("people", new JsonArray(Describe(ops.Person), Describe(viewer), string.Join(' ', ops.Managers)));
 
-        // The releases had no scopes.
-        static string Describe(UserIdentity? user) => $"{user}".Replace(", IsScoped = False", "", StringComparison.Ordinal);
+        // The members that the releases had.
+        static string Describe(UserIdentity? user) =>
+            $"UserIdentity {{ ClusterId = {user?.ClusterId}, Name = {user?.Name}, Role = {user?.Role} }}";
     }
 
     /// <summary>And goes on from there, with what is new.</summary>

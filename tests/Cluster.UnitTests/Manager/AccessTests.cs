@@ -26,9 +26,9 @@ public sealed class AccessTests
         .Where(method => method.InputType.FindFieldByName("request_id") is not null && !RuleOf(method).IsLeaderOnly).Select(ProtocolMethods.NameOf));
 
     [Fact]
-    public void Opens_nothing_to_anyone_but_the_authority() => Assert.All(
-        ProtocolMethods.All.Where(method => AccessOf(method) == Access.Anyone),
-        method => Assert.Same(CaReflection.Descriptor, method.File));
+    public void Opens_nothing_to_anyone_but_joining_and_logging_in() => Assert.Equal(
+        ["BeginLogin", "GetLoginOptions", "GetRootCertificate", "IssueNodeCertificate", "LogIn"],
+        ProtocolMethods.All.Where(method => AccessOf(method) == Access.Anyone).Select(method => method.Name).Order(StringComparer.Ordinal));
 
     private static Access AccessOf(MethodDescriptor method) => method.GetOptions()?.GetExtension(AccessExtensions.Access) ?? Access.Unspecified;
 

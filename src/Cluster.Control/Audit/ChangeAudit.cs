@@ -69,7 +69,7 @@ public static class ChangeAudit
                 .Distinct()
                 .OrderBy(one => one.Type == namedType ? -1 : Array.IndexOf(Types, one.Type)),
         ];
-        ChangedObject? target = objects.FirstOrDefault();
+        ChangedObject? target = objects.FirstOrDefault() ?? FindServiceOfTasks(transaction);
         IEnumerable<string> details = objects
             .Skip(1)
             .Select(static one => one.Facts.Length == 0 ? one.Label : $"{one.Label} ({one.Facts})")
@@ -78,6 +78,14 @@ public static class ChangeAudit
         string action = operation ?? $"{target?.Type ?? "cluster"}.update";
         AuditEntry entry = AuditCommands.EntryOf(transaction, AuditKind.Change, action, target?.Label ?? "");
         AuditCommands.Append(transaction, entry with { Detail = string.Join("; ", details) });
+    }
+
+    /// <summary>Describes a command that changes only tasks, such as their restart around the restore of a volume.</summary>
+    private static ChangedObject? FindServiceOfTasks(WorkingTransaction transaction)
+    {
+        TaskRecord? task = transaction.Changes.Select(static change => change.Row).OfType<TaskRecord>().FirstOrDefault();
+        ServiceRecord? service = task is null ? null : transaction.GetService(task.ServiceId);
+        return service is null ? null : new("service", service.Spec.Name, "its tasks");
     }
 
     private static ChangedObject? Describe(Change change) =>

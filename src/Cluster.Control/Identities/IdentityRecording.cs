@@ -117,9 +117,10 @@ public static class IdentityRecording
         };
         string scope = record.Scope is null ? "" : $" of {record.Scope}";
         string source = record.IsLogin ? $", by {IdentityText.Of(record.Origin)} from {record.IssuedBy}" : "";
+        string subject = record.Subject.Length > 0 ? $" as {record.Subject}" : "";
         string detail = string.Create(
             CultureInfo.InvariantCulture,
-            $"{IdentityText.Of(record.Role)}{scope}, until {record.ExpiresAt.ToUtc():u}{source}, id {record.Id}"
+            $"{IdentityText.Of(record.Role)}{scope}, until {record.ExpiresAt.ToUtc():u}{source}{subject}, id {record.Id}"
         );
         return AuditCommands.EntryOf(transaction, kind, action, $"user {record.Name}") with
         {

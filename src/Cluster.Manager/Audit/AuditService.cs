@@ -51,7 +51,7 @@ internal sealed class AuditService(ManagerEventLoop control, AuditWriter writer,
 
     private static bool IsOf(AuditEntry entry, string user) =>
         entry.Actor == user
-        || entry.Actor == Caller.UserPrefix + user
+        || entry.Actor.Equals(Caller.UserPrefix + user, StringComparison.OrdinalIgnoreCase)
         || (user == "root" && entry.Actor.StartsWith(Caller.LocalPrefix, StringComparison.Ordinal));
 
     private IEnumerable<AuditEntry> Select(StoreSnapshot view, V1.ListAuditEventsRequest request)

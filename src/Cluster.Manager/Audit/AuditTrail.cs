@@ -35,7 +35,7 @@ internal sealed class AuditTrail(IIdSource ids, TimeProvider timeProvider)
     );
 
     /// <summary>Never blocks or fails. Texts are shortened and their control characters escaped.</summary>
-    /// <param name="caller">Who acted. For an anonymous caller, denials of the same action are one entry an hour.</param>
+    /// <param name="caller">Who acted. For an anonymous caller, denials with the same action and reason are one entry an hour.</param>
     /// <param name="kind">Repeated denials and execs are merged.</param>
     /// <param name="action">A word of the program, such as <c>exec</c>, <c>login</c> or a method's name.</param>
     /// <param name="target">Such as <c>service web</c>.</param>
@@ -79,6 +79,10 @@ internal sealed class AuditTrail(IIdSource ids, TimeProvider timeProvider)
         return new AuditEntryId(BinaryPrimitives.ReadUInt128BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text))));
     }
 
+    /// <summary>Times and numbers in a reason would keep its repetitions apart.</summary>
+    private static string ReasonOf(AuditEntry entry) =>
+        string.Concat(entry.Detail.Where(static character => !char.IsAsciiDigit(character)));
+
     private AuditQueue QueueOf(AuditEntry entry) =>
         entry.Quota switch
         {
@@ -90,8 +94,8 @@ internal sealed class AuditTrail(IIdSource ids, TimeProvider timeProvider)
     private AuditEntryId IdOf(AuditEntry entry) =>
         entry.Quota switch
         {
-            AuditQuota.Anonymous => MergedId(entry, DenialWindow),
-            AuditQuota.Denials => MergedId(entry, DenialWindow, entry.Address, entry.Target),
+            AuditQuota.Anonymous => MergedId(entry, DenialWindow, ReasonOf(entry)),
+            AuditQuota.Denials => MergedId(entry, DenialWindow, entry.Address, entry.Target, ReasonOf(entry)),
             AuditQuota.Execs => MergedId(entry, ExecWindow, entry.Address, entry.Target, entry.Detail),
             _ => new AuditEntryId(ids.Next()),
         };

@@ -478,6 +478,7 @@ public sealed class StackBoundaryTests : IAsyncLifetime
             Create(_ci, WithVolume(ServiceOf(Own, "x"), "canary_data")),
             "user ci is limited to the stacks staging*"
         );
+        await AssertDeniedAsync(Create(_ci, WithVolume(ServiceOf(Own, "x"), "canary_logs")), "canary_logs");
         await AssertDeniedAsync(
             _ci.GetSecretAsync(new() { Secret = "canary_key" }),
             "no such secret",
@@ -486,9 +487,9 @@ public sealed class StackBoundaryTests : IAsyncLifetime
 
         Cluster.Api.V1.Audit.AuditClient audit = new(_cluster.Root);
         ListAuditEventsRequest request = new() { Kinds = { AuditEventKind.Denied } };
-        await NodeDaemon.UntilAsync(async () => (await audit.ListAuditEventsAsync(request)).Events.Count == 2);
+        await NodeDaemon.UntilAsync(async () => (await audit.ListAuditEventsAsync(request)).Events.Count == 3);
         Assert.Equal(
-            ["user:ci CreateService service staging_x", "user:ci GetSecret secret canary_key"],
+            ["user:ci CreateService service staging_x", "user:ci CreateService service staging_x", "user:ci GetSecret secret canary_key"],
             (await audit.ListAuditEventsAsync(request))
                 .Events.Select(static one => $"{one.Actor} {one.Action} {one.Target}")
                 .Order(StringComparer.Ordinal)

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Cluster.Control.Audit;
 using Cluster.Model.Certificates;
 using Cluster.Model.Identities;
+using Cluster.Model.Login;
 
 namespace Cluster.Control.Identities;
 
@@ -43,6 +44,12 @@ public static class IdentityRules
         {
             return $"the cluster has no record of the scoped certificate of user {user.Name}, "
                 + $"perhaps because it was restored from an older backup: {Advice}";
+        }
+
+        // Without its record, the removal of its provider or rule would not end the session.
+        if (record is null && LoginNames.IsOfProvider(user.Name))
+        {
+            return $"the cluster has no record of this session of user {user.Name}: log in again ('cluster login')";
         }
 
         string next = record is { IsLogin: true } ? "log in again ('cluster login')" : Advice;

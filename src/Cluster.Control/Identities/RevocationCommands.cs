@@ -3,6 +3,7 @@ using Cluster.Control.Audit;
 using Cluster.Model.Audit;
 using Cluster.Model.Certificates;
 using Cluster.Model.Identities;
+using Cluster.Model.Login;
 using Cluster.Model.Parsing;
 
 namespace Cluster.Control.Identities;
@@ -35,6 +36,7 @@ public static class RevocationCommands
             return TooLow;
         }
 
+        name = LoginNames.AsStored(name);
         if (UserIdentity.CheckAnyName(name) is { } invalid)
         {
             return invalid;
@@ -112,6 +114,7 @@ public static class RevocationCommands
     /// <summary>Lets a revoked name log in again. Its revoked certificates stay revoked.</summary>
     public static Result<bool> UnblockLogins(WorkingTransaction transaction, string name)
     {
+        name = LoginNames.AsStored(name);
         if (transaction.GetRevokedName(name) is not { BlocksLogins: true } revoked)
         {
             return ClusterError.NotFound(

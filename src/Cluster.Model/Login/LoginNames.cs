@@ -30,6 +30,12 @@ public static class LoginNames
         return $"{provider}{Separator}{readable}-{digest}";
     }
 
+    /// <summary>Returns the user name for what an administrator has typed, such as <c>corp:Eve+ops@example.com</c>.</summary>
+    public static string AsStored(string typed) =>
+        typed.Split(Separator, 2) is [string provider, { Length: > 0 } claimed] && LoginValidator.IsName(provider)
+            ? Of(provider, claimed)
+            : typed;
+
     public static bool IsOfProvider(string name) =>
         name.Length <= UserIdentity.MaxNameLength
         && name.Split(Separator) is [string provider, { Length: > 0 } user]

@@ -43,6 +43,19 @@ public sealed class IdentityRecordTests
     }
 
     [Fact]
+    public void A_session_that_a_restore_has_forgotten_is_refused() =>
+        Assert.False(IsAccepted(NewRecord("corp:ann", IdentityOrigin.Oidc)));
+
+    [Fact]
+    public void A_person_is_revoked_by_the_address_that_the_provider_has()
+    {
+        string name = Cluster.Model.Login.LoginNames.Of("corp", "eve+ops@example.com");
+        IdentityRecord login = Record(NewRecord(name, IdentityOrigin.Oidc));
+        _scene.Do(transaction => RevocationCommands.RevokeName(transaction, "corp:Eve+ops@example.com", force: false));
+        Assert.False(IsAccepted(login));
+    }
+
+    [Fact]
     public void Revoking_everybody_blocks_no_login()
     {
         IdentityRecord login = Record(NewRecord("ann", IdentityOrigin.Oidc));

@@ -29,7 +29,37 @@ internal sealed class StatusCommand : CliCommand
             await Output.WriteLineAsync(line);
         }
 
+        // Only a leader knows the receivers.
+        if (report.Answer.HasSpareManagers)
+        {
+            await WarnOfSilentReceiversAsync(daemon, ct);
+        }
+
         ExitCode = report.Verdict == StatusReport.Ok ? 0 : 1;
+    }
+
+    private async Task WarnOfSilentReceiversAsync(DaemonConnection daemon, CancellationToken ct)
+    {
+        ListAlertsResponse alerts;
+        try
+        {
+            alerts = await daemon.Alerts.ListAsync(ct);
+        }
+        catch (RpcException) when (!ct.IsCancellationRequested)
+        {
+            return; // the list of problems has been printed, and does not depend on this
+        }
+
+        await Alerts.PausedReceivers.WarnAsync(alerts, Context.Error);
+        foreach (AlertReceiver receiver in alerts.Receivers.Select(static listed => listed.Receiver))
+        {
+            if (receiver.Status is { Error.Length: > 0 } status)
+            {
+                await Context.Error.WriteLineAsync(
+                    $"warning: alerts do not reach {receiver.Spec.Name}: {status.Error}"
+                );
+            }
+        }
     }
 
     private static async Task<GetStatusResponse> ReadAsync(DaemonConnection daemon, CancellationToken ct)

@@ -83,7 +83,10 @@ public static class ChangeAudit
     /// <summary>Describes a command that changes only tasks, such as their restart around the restore of a volume.</summary>
     private static ChangedObject? FindServiceOfTasks(WorkingTransaction transaction)
     {
-        TaskRecord? task = transaction.Changes.Select(static change => change.Row).OfType<TaskRecord>().FirstOrDefault();
+        TaskRecord? task = transaction
+            .Changes.Select(static change => change.Row)
+            .OfType<TaskRecord>()
+            .FirstOrDefault();
         ServiceRecord? service = task is null ? null : transaction.GetService(task.ServiceId);
         return service is null ? null : new("service", service.Spec.Name, "its tasks");
     }

@@ -73,7 +73,7 @@ internal sealed class DeliveryClient(TimeProvider time)
         e switch
         {
             HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } => TlsError,
-            MailKit.Security.SslHandshakeException => TlsError,
+            MailKit.Security.SslHandshakeException => $"{TlsError}. Port 587 usually needs smtp://, and 465 smtps://",
             _ => e.GetBaseException() switch
             {
                 SocketException

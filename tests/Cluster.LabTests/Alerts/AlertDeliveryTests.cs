@@ -51,6 +51,16 @@ public sealed class AlertDeliveryTests(QuorumLabFixture fixture, ITestOutputHelp
             Assert.Equal(ClusterName, (string?)alert.Json["cluster"]!["name"]);
             await hanging.WaitForAsync("firing", static _ => true, ct);
             await WaitForStatusAsync(lab, "failing", "failing|HTTP 503 Service Unavailable", ct);
+            await Eventually.HoldsAsync(
+                "status warns of the failing receiver",
+                Eventually.Patience,
+                async token =>
+                {
+                    string errors = (await lab.ClusterAsync(["status"], token)).Errors;
+                    return errors.Contains("alerts do not reach failing", StringComparison.Ordinal) ? null : errors;
+                },
+                ct
+            );
 
             string leader = await QuorumState.LeaderAsync(lab, lab.Managers[0], ct);
             string survivor = lab.Managers.First(manager => manager != leader);

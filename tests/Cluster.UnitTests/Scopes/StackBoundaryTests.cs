@@ -489,7 +489,11 @@ public sealed class StackBoundaryTests : IAsyncLifetime
         ListAuditEventsRequest request = new() { Kinds = { AuditEventKind.Denied } };
         await NodeDaemon.UntilAsync(async () => (await audit.ListAuditEventsAsync(request)).Events.Count == 3);
         Assert.Equal(
-            ["user:ci CreateService service staging_x", "user:ci CreateService service staging_x", "user:ci GetSecret secret canary_key"],
+            [
+                "user:ci CreateService service staging_x",
+                "user:ci CreateService service staging_x",
+                "user:ci GetSecret secret canary_key",
+            ],
             (await audit.ListAuditEventsAsync(request))
                 .Events.Select(static one => $"{one.Actor} {one.Action} {one.Target}")
                 .Order(StringComparer.Ordinal)

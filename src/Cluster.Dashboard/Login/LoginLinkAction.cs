@@ -46,7 +46,5 @@ internal static class LoginLinkAction
         };
 
     private static string[] WordsOf(JsonObject given, string name) =>
-        given[name] is JsonValue value && value.TryGetValue(out string? text)
-            ? text.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries)
-            : [];
+        PageActions.TextOf(given, name)?.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries) ?? [];
 }

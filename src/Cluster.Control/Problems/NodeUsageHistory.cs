@@ -1,6 +1,6 @@
 namespace Cluster.Control.Problems;
 
-/// <summary>What one node has told this leader about its disk and its processors.</summary>
+/// <summary>What one node has told this leader about its disk and its CPUs.</summary>
 internal sealed class NodeUsageHistory
 {
     /// <summary>A node is busy from the first share on, and until it falls below the second.</summary>

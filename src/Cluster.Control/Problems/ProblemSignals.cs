@@ -88,7 +88,7 @@ public sealed class ProblemSignals
 
 /// <summary>What a node has measured since it was last asked.</summary>
 /// <param name="DiskShare">How full the file system of its state directory is, from 0 to 1.</param>
-/// <param name="CpuShare">How busy its processors were, from 0 to 1.</param>
+/// <param name="CpuShare">How busy its CPUs were, from 0 to 1.</param>
 /// <param name="Requests">What its proxy has counted.</param>
 public sealed record NodeSample(NodeId Node, double DiskShare, double CpuShare, IReadOnlyList<RequestSample> Requests);
 

@@ -116,16 +116,18 @@ public sealed partial class ManagerRole
         LogBroker broker = new(_control, sessions, ids);
         CredentialHelperProgram helpers = new(Environment.GetEnvironmentVariable("PATH") ?? "", options.TimeProvider);
         RegistryLookup registries = new(new CredentialHelperCache(helpers.GetAsync, options.TimeProvider), options.NodeId);
+        ExecBroker execBroker = new(_control, sessions, ids, options.TimeProvider);
+        NodeExec nodeExec = new(execBroker, _control.Committed, _channels, options.NodeId, options.TimeProvider);
+        VolumeDataService volumeData = new(
+            nodeExec, _control.Committed, authorizer, options.NodeId, options.TimeProvider, audit, options.Loggers.CreateLogger<VolumeDataService>());
         ControlService control = new(
             _control, _raft, authorizer, issuer, problems,
             new ImageResolver(options.FindImageAsync, new ImagePlatformFinder(options.FindPlatformsAsync), options.TimeProvider, _newestImages),
             options.CheckRegistryAsync, options.NodeId, options.AdvertiseAddress, ids, _serviceCounts, options.TimeProvider)
         {
-            Reports = _reports, RegistryLookup = registries, UseLogins = options.UseLogins,
+            Reports = _reports, VolumeReports = volumeData.Reports, RegistryLookup = registries, UseLogins = options.UseLogins,
         };
         NodeLogs nodeLogs = new(broker, _control.Committed, _channels, options.NodeId);
-        ExecBroker execBroker = new(_control, sessions, ids, options.TimeProvider);
-        NodeExec nodeExec = new(execBroker, _control.Committed, _channels, options.NodeId, options.TimeProvider);
         ExecService exec = new(nodeExec, _control.Committed, authorizer, audit, options.Loggers.CreateLogger<ExecService>());
         LogsService logs = new(nodeLogs, _control.Committed, options.TimeProvider)
         {
@@ -149,8 +151,6 @@ public sealed partial class ManagerRole
         ManagerDescriber describer = new(_raft, _control, sessions, assignments);
         ManagersService managers = new(_control, _raft, _reports, describer, nodeLogs, nodeExec, authorizer);
         CertificateAuthorityService authority = new(_control, authorizer, signer, problems, ids);
-        VolumeDataService volumeData = new(
-            nodeExec, _control.Committed, authorizer, options.NodeId, options.TimeProvider, audit, options.Loggers.CreateLogger<VolumeDataService>());
         VolumeLabelCheck volumeLabels = new((node, ct) => volumeData.AskAsync(node, new ListNodeVolumesRequest(), ct));
         Server = new RpcServer(new RpcServerOptions
         {

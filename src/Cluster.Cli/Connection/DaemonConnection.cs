@@ -124,6 +124,12 @@ internal sealed class DaemonConnection : ClusterConnection
 
     public DateTime Within(TimeSpan timeout) => _context.Time.GetUtcNow().UtcDateTime + timeout;
 
+    /// <summary>Prints warnings that the daemon has sent.</summary>
+    public async Task WarnAsync(params IEnumerable<string> warnings)
+    {
+        foreach (string warning in warnings) await _context.Error.WriteLineAsync($"warning: {Visible.Value(warning)}");
+    }
+
     /// <summary>For a call whose answer only adds a hint, and is not worth a longer wait.</summary>
     public CallOptions Briefly(CancellationToken ct) => new(deadline: Within(TimeSpan.FromSeconds(2)), cancellationToken: ct);
 

@@ -229,7 +229,7 @@ internal sealed record VolumeNode(DaemonConnection Daemon, NodeVolumes Found, bo
     private static string Silent(List<VolumeNode> nodes) =>
         nodes.Any(static node => node.Found.Error.Length > 0) ? " on the nodes that respond" : "";
 
-    private static async Task<long> ReceiveAsync(
+    private async Task<long> ReceiveAsync(
         IAsyncStreamReader<ExecOutput> answers, Stream? output, CancellationToken ct)
     {
         long received = 0;
@@ -237,6 +237,7 @@ internal sealed record VolumeNode(DaemonConnection Daemon, NodeVolumes Found, bo
         {
             if (answers.Current.Error.Length > 0) throw new CliException(answers.Current.Error);
             if (answers.Current.HasExitCode) return received;
+            if (!answers.Current.Stderr.IsEmpty) await Daemon.WarnAsync(answers.Current.Stderr.ToStringUtf8());
             if (output is not null) await output.WriteAsync(answers.Current.Stdout.Memory, ct);
             received += answers.Current.Stdout.Length;
         }

@@ -20,6 +20,8 @@ internal sealed partial class ControlService
     /// <summary>Knows what the leader has heard from the nodes.</summary>
     public required Dispatcher.NodeReports Reports { private get; init; }
 
+    public required Volumes.VolumeReportWaiter VolumeReports { private get; init; }
+
     public override Task<ListManagedVolumesResponse> ListManagedVolumes(
         ListManagedVolumesRequest request, ServerCallContext context) =>
         Replies.Of(async () =>
@@ -43,7 +45,7 @@ internal sealed partial class ControlService
         UpdateManagedVolumeRequest request, ServerCallContext context) =>
         Replies.Of(async () => new UpdateManagedVolumeResponse
         {
-            Volume = await ChangeVolumeAsync(request.Node, context, (tx, node) => VolumeCommands.Update(
+            Volume = await ChangeReportedVolumeAsync(request.Name, request.Node, context, (tx, node) => VolumeCommands.Update(
                 tx, request.Name, node, request.HasCopies ? request.Copies : null,
                 request.HasEveryTicks ? new TimeSpan(request.EveryTicks) : null, request.Created)),
         });
@@ -56,8 +58,8 @@ internal sealed partial class ControlService
                 .OrThrow().Id;
             return new MoveManagedVolumeResponse
             {
-                Volume = await ChangeVolumeAsync(
-                    request.Node, context, (tx, node) => VolumeCommands.Move(tx, request.Name, node, target)),
+                Volume = await ChangeReportedVolumeAsync(
+                    request.Name, request.Node, context, (tx, node) => VolumeCommands.Move(tx, request.Name, node, target)),
             };
         });
 
@@ -87,6 +89,22 @@ internal sealed partial class ControlService
                 await control.SubmitAsync(ActorOf(context), tx => VolumeAdoption.Adopt(tx, request.Name, node, request.FormerNode), ct);
             return new AdoptVolumeResponse { Services = { services.OrThrow() } };
         });
+
+    /// <summary>Checks a refusal with the nodes: the caller may have just created the volume, or removed another of its name.</summary>
+    private async Task<ManagedVolume> ChangeReportedVolumeAsync(
+        string name, string node, ServerCallContext context, Func<WorkingTransaction, NodeId, Result<VolumeRecord>> change)
+    {
+        StoreSnapshot before = control.Committed.Current;
+        try
+        {
+            return await ChangeVolumeAsync(node, context, change);
+        }
+        catch (RpcException e) when (e.StatusCode is StatusCode.NotFound or StatusCode.FailedPrecondition)
+        {
+            if (!await VolumeReports.WasOutdatedAsync(before, name, context.CancellationToken)) throw;
+            return await ChangeVolumeAsync(node, context, change);
+        }
+    }
 
     private async Task<ManagedVolume> ChangeVolumeAsync(
         string node, ServerCallContext context, Func<WorkingTransaction, NodeId, Result<VolumeRecord>> change)

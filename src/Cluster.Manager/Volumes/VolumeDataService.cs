@@ -29,6 +29,8 @@ internal sealed partial class VolumeDataService(
     /// <summary>Measuring visits every file.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5), TimeoutWithSize = TimeSpan.FromSeconds(30);
 
+    public VolumeReportWaiter Reports => new(committed, AskAsync, timeProvider);
+
     public override async Task ListNodeVolumes(
         ListNodeVolumesRequest request, IServerStreamWriter<NodeVolumes> responseStream, ServerCallContext context)
     {
@@ -80,7 +82,10 @@ internal sealed partial class VolumeDataService(
         if (request.Action is not (VolumeAction.List or VolumeAction.Find))
             LogRun(authorizer.CallerOf(context).Actor, request.Action, request.Volume, node.Id);
         audit.RecordVolume(authorizer.CallerOf(context), node, request);
-        await nodes.RunAsync(StartOf(node.Id, request), requestStream, responseStream, context.CancellationToken);
+        IAsyncStreamWriter<ExecOutput> output = FilledVolumeOutput.VolumeOf(request) is { } filled
+            ? new FilledVolumeOutput(responseStream, Reports, node, filled)
+            : responseStream;
+        await nodes.RunAsync(StartOf(node.Id, request), requestStream, output, context.CancellationToken);
     }
 
     public static ExecStart StartOf(NodeId node, VolumeRequest request) =>

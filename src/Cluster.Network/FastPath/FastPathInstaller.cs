@@ -47,14 +47,15 @@ internal sealed class FastPathInstaller : IDisposable
     /// <summary>Removes the programs of any process. Those of the node go last, so that an interrupted removal can be detected.</summary>
     public static async Task RemoveAsync(RouteSocket routes, OverlayNetworks overlays)
     {
+        // The other programs send packets into the shortcuts, so those keep their programs until they are deleted.
         List<Link> filtered = Filtered(routes);
         foreach (string network in filtered.Count > 0 ? overlays.Namespaces.List() : [])
         {
             RouteSocket inside = (await overlays.OpenAsync(network)).Inside;
-            Filtered(inside).ForEach(inside.DeleteFilter);
+            Filtered(inside).FindAll(static link => !OverlayShortcuts.IsInnerEnd(link)).ForEach(inside.DeleteFilter);
         }
 
-        filtered.ForEach(routes.DeleteFilter);
+        filtered.FindAll(static link => !OverlayShortcuts.IsShortcut(link)).ForEach(routes.DeleteFilter);
         foreach (Link link in routes.Links().Where(OverlayShortcuts.IsShortcut)) routes.Delete(link);
 
         static List<Link> Filtered(RouteSocket place) =>

@@ -19,6 +19,9 @@ internal sealed class OverlayShortcuts(RouteSocket node, OverlayNetworks overlay
     public static bool IsShortcut(Link link) => link is { Kind: "veth", Name.Length: 14 }
         && link.Name.StartsWith(NamePrefix, StringComparison.Ordinal) && link.Name[NamePrefix.Length..].All(char.IsAsciiHexDigit);
 
+    /// <summary>Whether a device in a network's namespace is the other end of its shortcut.</summary>
+    public static bool IsInnerEnd(Link link) => link.Name == NameInside;
+
     /// <summary>Returns the other nodes that run a task on one of the networks.</summary>
     public IEnumerable<IPAddress> NodesOfTasks(IEnumerable<NetworkAssignment> networks) =>
         networks.Where(IsSuited).SelectMany(network => overlays.RemoteTasksOf(network.Id)).Select(static task => task.Node);

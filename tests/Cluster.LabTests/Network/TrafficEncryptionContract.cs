@@ -65,6 +65,8 @@ internal static class TrafficEncryptionContract
             Assert.Equal(0, capture.Found);
         }
 
+        // The bulk transfer may overflow a buffer, and a datagram counts as lost only after its timeout.
+        await GoOnAsync();
         int lost = conversations.Sum(static conversation => conversation.Lost);
         await StepAsync(EncryptionStage.Sending);
         await StepAsync(EncryptionStage.Accepting);

@@ -42,11 +42,16 @@ internal static class SmtpDelivery
             using MimeMessage mail = MailOf(message);
             string response = await client.SendAsync(mail, ct);
             await client.DisconnectAsync(quit: true, ct); // ignores errors and cancellation: the server has the mail
-            string error =
-                client.Refused.Count == 0
-                    ? ""
-                    : $"the server refuses the recipients {string.Join(", ", client.Refused)}";
-            return new(DeliveryOutcome.Delivered, error, $"SMTP 250 {response}");
+            if (client.LastRefusal is not { } refusal)
+            {
+                return new(DeliveryOutcome.Delivered, Response: $"SMTP 250 {response}");
+            }
+
+            return new(
+                DeliveryOutcome.Delivered,
+                $"the server refuses the recipients {string.Join(", ", client.Refused)}",
+                string.Create(CultureInfo.InvariantCulture, $"SMTP {(int)refusal.StatusCode} {refusal.Response}")
+            );
         }
         catch (NotSupportedException e)
         {
@@ -126,7 +131,7 @@ internal static class SmtpDelivery
     /// <summary>Trusts the receiver's CA, and lets one unknown recipient not keep the mail from the others.</summary>
     private sealed class Client(ReceiverSpec receiver) : SmtpClient
     {
-        private SmtpResponse? _lastRefusal;
+        public SmtpResponse? LastRefusal { get; private set; }
 
         public List<string> Refused { get; } = [];
 
@@ -153,15 +158,15 @@ internal static class SmtpDelivery
                 base.OnRecipientNotAccepted(message, mailbox, response);
             }
 
-            _lastRefusal = response;
+            LastRefusal = response;
             Refused.Add(mailbox.Address);
         }
 
         protected override void OnNoRecipientsAccepted(MimeMessage message) =>
             throw new SmtpCommandException(
                 SmtpErrorCode.RecipientNotAccepted,
-                _lastRefusal!.StatusCode,
-                _lastRefusal.Response
+                LastRefusal!.StatusCode,
+                LastRefusal.Response
             );
     }
 

@@ -250,7 +250,7 @@ public sealed class AlertDeliveryTests(QuorumLabFixture fixture, ITestOutputHelp
         Assert.Contains("wrong-ca: the TLS handshake failed", tested.Errors, StringComparison.Ordinal);
         Assert.Contains("wrong-ntfy: the TLS handshake failed", tested.Errors, StringComparison.Ordinal);
         Assert.Contains(
-            "wrong-recipient: the server refuses the recipients unknown@example.org",
+            "wrong-recipient: the server refuses the recipients unknown@example.org (SMTP 550 no such user)",
             tested.Errors,
             StringComparison.Ordinal
         );

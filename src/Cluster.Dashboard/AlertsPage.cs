@@ -19,8 +19,13 @@ internal static class AlertsPage
         };
     }
 
-    public static Task<JsonNode> AddAsync(ClusterConnection daemon, JsonObject given, CancellationToken ct) =>
-        ChangeAsync(daemon.Alerts.AddAsync(ReadSpec(given), replaces: false, ct), given);
+    public static async Task<JsonNode> AddAsync(ClusterConnection daemon, JsonObject given, CancellationToken ct)
+    {
+        Task<ReceiverChange> adding = daemon.Alerts.AddAsync(ReadSpec(given), replaces: false, ct);
+        JsonNode result = await ChangeAsync(adding, given);
+        result["warnings"] = JsonText.Of((await adding).Warnings);
+        return result;
+    }
 
     public static Task<JsonNode> RemoveAsync(ClusterConnection daemon, JsonObject given, CancellationToken ct) =>
         ChangeAsync(daemon.Alerts.RemoveAsync(PageActions.Get(given, "receiver"), ct), given);
@@ -36,10 +41,10 @@ internal static class AlertsPage
             throw new PageError(result.Response.Length > 0 ? $"{result.Error} ({result.Response})" : result.Error);
         }
 
-        return new JsonObject { ["response"] = result.Response };
+        return new JsonObject { ["response"] = result.Response, ["warnings"] = JsonText.Of(result.Warnings) };
     }
 
-    public static Task<JsonNode> SilenceAsync(ClusterConnection daemon, JsonObject given, CancellationToken ct)
+    public static async Task<JsonNode> SilenceAsync(ClusterConnection daemon, JsonObject given, CancellationToken ct)
     {
         SilenceSpec spec = new()
         {
@@ -49,7 +54,10 @@ internal static class AlertsPage
             Comment = Text(given, "comment"),
         };
         TimeSpan duration = Duration(given, "for") ?? throw new PageError("give a duration, such as 2h", "for");
-        return ChangeAsync(daemon.Alerts.SilenceAsync(spec, duration, ct), given);
+        Task<AddSilenceResponse> adding = daemon.Alerts.SilenceAsync(spec, duration, ct);
+        JsonNode result = await ChangeAsync(adding, given);
+        result["warnings"] = JsonText.Of((await adding).Warnings);
+        return result;
     }
 
     public static Task<JsonNode> EndSilenceAsync(ClusterConnection daemon, JsonObject given, CancellationToken ct) =>

@@ -12,7 +12,7 @@ public sealed class AlertCalls(ClusterConnection connection, Alerting.AlertingCl
     public Task<ListAlertsResponse> ListAsync(CancellationToken ct) =>
         UnlessOlderAsync(() => connection.CallAsync(() => client.ListAlertsAsync(new(), connection.Soon(ct))), ct);
 
-    public Task AddAsync(ReceiverSpec spec, bool replaces, CancellationToken ct) =>
+    public Task<ReceiverChange> AddAsync(ReceiverSpec spec, bool replaces, CancellationToken ct) =>
         ChangeAsync(
             id =>
                 client.AddReceiverAsync(

@@ -89,8 +89,9 @@ internal sealed class AlertAddCommand : CliCommand
             throw new CliException(error.Message);
         }
 
-        await daemon.Alerts.AddAsync(spec, flags.GetValue(_replace), ct);
+        Api.V1.ReceiverChange change = await daemon.Alerts.AddAsync(spec, flags.GetValue(_replace), ct);
         await Output.WriteLineAsync(spec.Name);
+        await daemon.WarnAsync(change.Warnings);
         bool isUnencrypted = spec.HasNoTls || new Uri(spec.Url).Scheme == Uri.UriSchemeHttp;
         if (isUnencrypted && spec.Password.Length + spec.Token.Length > 0)
         {

@@ -16,7 +16,7 @@ internal sealed class AlertNamesCommand : CliCommand
     }
 
     /// <summary>Returns the line to print.</summary>
-    private delegate Task<string> Step(AlertCalls alerts, string name, CancellationToken ct);
+    private delegate Task<string> Step(DaemonConnection daemon, string name, CancellationToken ct);
 
     public static Command Test(CliContext context) =>
         new AlertNamesCommand(
@@ -33,9 +33,9 @@ internal sealed class AlertNamesCommand : CliCommand
             "rm",
             "Remove receivers, and discard their pending messages",
             Receivers(),
-            static async (alerts, name, ct) =>
+            static async (daemon, name, ct) =>
             {
-                await alerts.RemoveAsync(name, ct);
+                await daemon.Alerts.RemoveAsync(name, ct);
                 return name;
             }
         )
@@ -49,9 +49,9 @@ internal sealed class AlertNamesCommand : CliCommand
             "resume",
             "Resume receivers that a restore has paused",
             Receivers(),
-            static async (alerts, name, ct) =>
+            static async (daemon, name, ct) =>
             {
-                await alerts.ResumeAsync(name, ct);
+                await daemon.Alerts.ResumeAsync(name, ct);
                 return name;
             }
         );
@@ -62,9 +62,9 @@ internal sealed class AlertNamesCommand : CliCommand
             "unsilence",
             "End silences now",
             Names("SILENCE", "Silence id or id prefix"),
-            static async (alerts, id, ct) =>
+            static async (daemon, id, ct) =>
             {
-                await alerts.EndSilenceAsync(id, ct);
+                await daemon.Alerts.EndSilenceAsync(id, ct);
                 return id;
             }
         );
@@ -72,13 +72,14 @@ internal sealed class AlertNamesCommand : CliCommand
     protected override Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct) =>
         ForEachAsync(
             flags.GetRequiredValue(_names),
-            async name => await Output.WriteLineAsync(await _step(daemon.Alerts, name, ct)),
+            async name => await Output.WriteLineAsync(await _step(daemon, name, ct)),
             ct
         );
 
-    private static async Task<string> TestAsync(AlertCalls alerts, string name, CancellationToken ct)
+    private static async Task<string> TestAsync(DaemonConnection daemon, string name, CancellationToken ct)
     {
-        TestReceiverResponse result = await alerts.TestAsync(name, ct);
+        TestReceiverResponse result = await daemon.Alerts.TestAsync(name, ct);
+        await daemon.WarnAsync(result.Warnings);
         string response = result.Response.Length > 0 ? $" ({result.Response})" : "";
         return result.Error.Length == 0
             ? $"{name}: delivered{response}"

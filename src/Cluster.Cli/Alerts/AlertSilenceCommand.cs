@@ -54,6 +54,7 @@ internal sealed class AlertSilenceCommand : CliCommand
         await Context.Error.WriteLineAsync(
             $"Silenced until {HumanText.Minute(response.Silence.ToModel().EndsAt)}. Current problems that match: {response.MatchingProblems}."
         );
+        await daemon.WarnAsync(response.Warnings);
     }
 
     /// <summary>An unset variable in a script must not widen the silence.</summary>

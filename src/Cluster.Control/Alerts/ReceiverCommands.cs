@@ -112,7 +112,7 @@ public static class ReceiverCommands
         }
 
         AlertDeliveries.RetryRejected(transaction, known.Id);
-        transaction.Put(known with { Spec = spec, IsPaused = false, Status = status });
+        transaction.Put(known with { Spec = spec, Status = status });
         return known.Id;
     }
 

@@ -36,7 +36,15 @@ function refresh() {
   redraw();
 }
 
-const form = (heading, action, fields) => openForm(heading, {fields, submit: values => send(action, values).finally(refresh)});
+async function sendAndWarn(what, action, given) {
+  dismiss(what);
+  const result = await send(action, given);
+  for (const warning of result.warnings ?? []) notify(what, warning);
+  return result;
+}
+
+const form = (heading, action, fields) =>
+  openForm(heading, {fields, submit: values => sendAndWarn(heading, action, values).finally(refresh)});
 
 function receiverFields({type = 'webhook'}) {
   const isMail = type === 'smtp';
@@ -80,8 +88,7 @@ async function test({id, name}) {
   if (tests.get(id) === null) return;
   const what = `${name}: ${t('Test')}`;
   tests.set(id, null);
-  dismiss(what);
-  const {error, response} = await send('test-receiver', {receiver: name});
+  const {error, response} = await sendAndWarn(what, 'test-receiver', {receiver: name});
   tests.set(id, error ? '' : t('Test message delivered: {response}', {response}));
   if (error) notify(what, error);
   refresh();

@@ -35,12 +35,14 @@ internal sealed class AlertingService(
         });
 
     public override Task<V1.ReceiverChange> AddReceiver(V1.AddReceiverRequest request, ServerCallContext context) =>
-        Replies.Of(() =>
+        Replies.Of(async () =>
         {
             ReceiverSpec spec = request.Spec?.ToModel() ?? throw Replies.Refused(ErrorKind.Invalid, "spec: missing");
-            return ChangeAsync(context, request.RequestId, ReceiverCommands.AddRequest, tx =>
+            V1.ReceiverChange change = await ChangeAsync(context, request.RequestId, ReceiverCommands.AddRequest, tx =>
                 ReceiverCommands.Add(tx, spec, request.Replace, ids)
             );
+            change.Warnings.Add(WarningsOf(control.Committed.Current, spec));
+            return change;
         });
 
     public override Task<V1.ReceiverChange> RemoveReceiver(V1.ReceiverRequest request, ServerCallContext context) =>
@@ -71,7 +73,12 @@ internal sealed class AlertingService(
                 Base36.Format(ids.Next()),
                 context.CancellationToken
             );
-            return new V1.TestReceiverResponse { Error = result.Error, Response = result.Response };
+            return new V1.TestReceiverResponse
+            {
+                Error = result.Error,
+                Response = result.Response,
+                Warnings = { WarningsOf(view, receiver.Spec) },
+            };
         });
 
     public override Task<V1.AddSilenceResponse> AddSilence(V1.AddSilenceRequest request, ServerCallContext context) =>
@@ -87,6 +94,7 @@ internal sealed class AlertingService(
             {
                 Silence = silence.ToProto(),
                 MatchingProblems = SilenceCommands.CountMatches(control.Committed.Current, spec),
+                Warnings = { FilterWarnings.Of(control.Committed.Current, spec) },
             };
         });
 
@@ -98,6 +106,18 @@ internal sealed class AlertingService(
             );
             return new V1.EndSilenceResponse();
         });
+
+    /// <summary>Says why a receiver that works may still get no alerts.</summary>
+    private static List<string> WarningsOf(StoreView view, ReceiverSpec spec)
+    {
+        List<string> warnings = [.. FilterWarnings.Of(view, spec)];
+        if (view.FindReceiverByName(spec.Name) is { IsPaused: true })
+        {
+            warnings.Add($"a restore has paused receiver {spec.Name}: 'cluster alert resume {spec.Name}' resumes it");
+        }
+
+        return warnings;
+    }
 
     private V1.ListedAlertReceiver Describe(StoreView view, ReceiverRecord receiver)
     {

@@ -37,7 +37,8 @@ internal static class AlertsPageTour
         await browser.ClickAsync("//main//button[.='Add silence']", ct);
         await browser.TypeAsync("//dialog//input[@name='stack']", "staging", ct);
         await browser.TypeAsync("//dialog//input[@name='comment']", "<b>migration</b>", ct);
-        await browser.ActAsync([Save], $"{Silence}[contains(., '<b>migration</b>')]", ct);
+        await browser.ActAsync([Save], "//p[contains(., 'staging') and contains(., 'does not exist')]", ct);
+        await browser.HasAsync($"{Silence}[contains(., '<b>migration</b>')]", ct);
         await browser.ActAsync([$"{Silence}//button[.='End silence']"], "//p[.='No silences.']", ct);
 
         string[] removal = [$"{Receiver}//button[.='Remove']", "//dialog//button[.='Remove']"];

@@ -86,6 +86,18 @@ public sealed class AlertCommandTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Warns_of_a_filter_that_matches_nothing()
+    {
+        const string Warning = "warning: receiver ops selects stack 'shpo', which does not exist: check the name\n";
+        Assert.Equal(new(0, "ops\n", Warning), await RunAsync($"add ops --webhook {Url} --stack shpo"));
+        Assert.Equal(new(0, "ops: delivered (HTTP 200 OK ok)\n", Warning), await RunAsync("test ops"));
+
+        CliResult silenced = await RunAsync("silence --for 1h --subject w9");
+        Assert.Equal(0, silenced.ExitCode);
+        Assert.Contains("warning: the cluster has no node", silenced.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Refuses_bad_input_with_the_field_and_without_the_secret()
     {
         const string Hook = "--webhook https://example.org/s3cret";
@@ -190,6 +202,10 @@ public sealed class AlertCommandTests : IAsyncLifetime
         CliResult listed = await RunAsync("ls --format {{.State}}");
         Assert.Equal("paused\n", listed.Output);
         Assert.Contains("'cluster alert resume monitor'", listed.Error, StringComparison.Ordinal);
+
+        CliResult replaced = await RunAsync($"add monitor --replace --heartbeat {Url} --interval 1s");
+        Assert.Contains("'cluster alert resume monitor'", replaced.Error, StringComparison.Ordinal);
+        Assert.Equal("paused\n", (await RunAsync("ls --format {{.State}}")).Output);
 
         await RunAsync("resume monitor");
         await WaitForRequestsAsync(before + 2);

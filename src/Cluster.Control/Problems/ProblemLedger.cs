@@ -36,7 +36,7 @@ internal sealed class ProblemLedger(IEnumerable<ProblemRecord> stored)
         SortedDictionary<string, ProblemRecord> next = new(StringComparer.Ordinal);
         foreach (Symptom symptom in symptoms)
         {
-            next.TryAdd(symptom.Problem.Id, Decide(symptom, next, now));
+            next.TryAdd(symptom.Problem.Id, Decide(symptom, next, exists, now));
         }
 
         KeepAbsent(next, exists, now);
@@ -82,7 +82,12 @@ internal sealed class ProblemLedger(IEnumerable<ProblemRecord> stored)
         }
     }
 
-    private ProblemRecord Decide(Symptom symptom, SortedDictionary<string, ProblemRecord> decided, ClusterTime now)
+    private ProblemRecord Decide(
+        Symptom symptom,
+        SortedDictionary<string, ProblemRecord> decided,
+        Func<ProblemSubject, bool> exists,
+        ClusterTime now
+    )
     {
         ProblemRecord? known = _problems.GetValueOrDefault(symptom.Problem.Id);
         ProblemRecord problem = symptom.Problem with
@@ -96,6 +101,15 @@ internal sealed class ProblemLedger(IEnumerable<ProblemRecord> stored)
         if (known is { IsRoot: true })
         {
             return problem;
+        }
+
+        // A node that was removed has not come back, so the services that need it get no time to recover.
+        ProblemRecord? formerCause = _problems.GetValueOrDefault(known?.CausedBy ?? "");
+        bool isNodeRemoved =
+            formerCause is { IsRoot: true, Subject.Kind: ProblemSubject.Node } && !exists(formerCause.Subject);
+        if (isNodeRemoved && problem.Kind == ProblemKinds.MissingReplicas)
+        {
+            known = problem;
         }
 
         return FindCause(symptom, decided) is { } cause

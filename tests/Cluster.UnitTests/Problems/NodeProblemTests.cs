@@ -74,6 +74,26 @@ public sealed class NodeProblemTests
     }
 
     [Fact]
+    public void Removing_a_dead_node_does_not_hide_the_service_that_needs_it()
+    {
+        Control.AddService("pinned", 1, static spec => ProblemScene.On(spec, "n3"));
+        Control.AddService("free", 6);
+        _scene.Run(5);
+        Control.SetState(Third, NodeState.Down);
+        _scene.Run(5 * Minute);
+        _scene.AssertAlerts("+node-down n3");
+
+        Control.Do(transaction => NodeCommands.Remove(transaction, Third, force: true));
+        _scene.Run(1);
+
+        ProblemRecord problem = Assert.Single(Control.State.Problems);
+        Assert.Equal(
+            (ProblemKinds.MissingReplicas, "pinned", true),
+            (problem.Kind, problem.Subject.Name, problem.IsRoot)
+        );
+    }
+
+    [Fact]
     public void A_node_that_has_long_been_down_hides_no_new_problem()
     {
         Control.AddService("web", 3);

@@ -56,17 +56,7 @@ public static class IdentityRecording
             return blocked;
         }
 
-        if (record.IssuerId.IsNone || IdentityRules.IssuerOf(record) is not { } issuer)
-        {
-            return null;
-        }
-
-        return IdentityRules.RevocationOf(transaction, issuer, transaction.GetIdentity(record.IssuerId)) is null
-            ? null
-            : new ClusterError(
-                ErrorKind.PermissionDenied,
-                $"user {issuer} was revoked, and can no longer grant access"
-            );
+        return IdentityRules.CheckIssuer(transaction, record.IssuedBy, record.IssuerId);
     }
 
     private static ClusterError? MakeRoom(WorkingTransaction transaction, IdentityRecord record)

@@ -121,8 +121,23 @@ public static class IdentityRules
         Convert.ToHexStringLower(RootAuthority.DigestOf(rootDer).AsSpan());
 
     /// <summary>Returns the name of the user who issued the identity, or null if no user did.</summary>
-    public static string? IssuerOf(IdentityRecord record) =>
-        record.IssuedBy.StartsWith(UserPrefix, StringComparison.Ordinal) ? record.IssuedBy[UserPrefix.Length..] : null;
+    public static string? IssuerOf(IdentityRecord record) => UserOf(record.IssuedBy);
+
+    /// <summary>Returns null unless the issuer of a new identity or a login link is a user who was revoked.</summary>
+    public static ClusterError? CheckIssuer(StoreView view, string issuedBy, IdentityId issuerId)
+    {
+        if (issuerId.IsNone || UserOf(issuedBy) is not { } issuer)
+        {
+            return null;
+        }
+
+        return RevocationOf(view, issuer, view.GetIdentity(issuerId)) is null
+            ? null
+            : new ClusterError(
+                ErrorKind.PermissionDenied,
+                $"user {issuer} was revoked, and can no longer grant access"
+            );
+    }
 
     /// <summary>Whether the user who issued a recorded identity was revoked afterwards.</summary>
     public static bool IsIssuerRevoked(StoreView view, IdentityRecord record)
@@ -136,6 +151,9 @@ public static class IdentityRules
         bool isNameRevoked = view.GetRevokedName(issuer)?.Version > record.Meta.CreatedVersion;
         return isNameRevoked || view.GetIdentity(record.IssuerId)?.Revocation is not null;
     }
+
+    private static string? UserOf(string actor) =>
+        actor.StartsWith(UserPrefix, StringComparison.Ordinal) ? actor[UserPrefix.Length..] : null;
 
     /// <summary>Providers differ in the case of e-mail addresses.</summary>
     private static bool IsSameName(string one, string other) =>

@@ -87,6 +87,7 @@ internal sealed class LoginsService(LoginServices services, Authorizer authorize
             ClusterTime now = ClusterTime.FromUtc(services.Time.GetUtcNow());
             IEnumerable<V1.LoginLink> links = view
                 .LoginTickets.Where(ticket => LoginCommands.IsUsable(view, ticket, now))
+                .Where(ticket => IdentityRules.CheckIssuer(view, ticket.Link!.IssuedBy, ticket.Link.IssuerId) is null)
                 .Take(MaxListedLinks)
                 .Select(static ticket => ticket.Link!.ToProto(ticket.ExpiresAt));
             return new V1.GetLoginSettingsResponse { Settings = view.LoginSettings.ToPublicProto(), Links = { links } };

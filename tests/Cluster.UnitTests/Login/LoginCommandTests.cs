@@ -141,6 +141,7 @@ public sealed class LoginCommandTests : LoginScene
         await UserAsync(["logout"]);
         await AdminAsync("auth link rm bob");
 
+        Assert.Equal("eve", await AdminAsync("auth link ls -q"));
         AssertRefused(await UserAsync(["login", ofAnn]), "ann was revoked");
         AssertRefused(await UserAsync(["login", removed]), "was removed");
         Clock.Ahead = TimeSpan.FromMinutes(16);

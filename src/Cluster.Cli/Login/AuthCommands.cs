@@ -66,7 +66,9 @@ internal sealed class AuthInfoCommand(CliContext context)
         LoginOptions options = await daemon.CallAsync(() => daemon.Logins.GetLoginOptionsAsync(new(), daemon.Soon(ct)));
         string providers = options.Providers.Count > 0 ? string.Join(", ", options.Providers) : "none";
         string dashboard = options.DashboardHost.Length > 0 ? $"https://{options.DashboardHost}" : "no route";
-        await Output.WriteLineAsync($"Providers:       {providers}");
+        await Output.WriteLineAsync(
+            $"Providers:       {providers} (for people; 'cluster auth provider ls' includes CI)"
+        );
         await Output.WriteLineAsync($"Dashboard:       {dashboard}");
         await Output.WriteLineAsync($"CA fingerprint:  {options.CaFingerprint}");
         await Output.WriteLineAsync(

@@ -11,7 +11,7 @@ internal sealed class LogPrefixes(DaemonConnection daemon, Service? service, boo
 {
     private readonly Dictionary<string, string> _prefixes = [];
     private readonly Dictionary<string, TaskLogSource> _sources = [];
-    private Dictionary<string, string>? _hosts;
+    private readonly Dictionary<string, string> _hosts = [];
     private int _width;
 
     public void Add(TaskLogSource source) => _sources[source.TaskId] = source;
@@ -30,12 +30,29 @@ internal sealed class LogPrefixes(DaemonConnection daemon, Service? service, boo
 
     private async Task<string> MakeAsync(LogLine line, CancellationToken ct)
     {
-        _hosts ??= noResolve ? [] : (await daemon.ListNodesAsync(ct)).ToDictionary(node => node.Id, node => node.Spec.Name);
+        string host = noResolve ? line.NodeId : await HostAsync(line.NodeId, ct);
         _sources.Remove(line.TaskId, out TaskLogSource? source);
         string name = (noResolve ? source?.ServiceId ?? service?.Id : source?.ServiceName ?? service?.Spec.Name) ?? "?";
         string slot = source is null ? await SlotAsync(line.TaskId, ct) : SlotOf(source.Slot, source.Slot == 0 ? line.NodeId : "");
         string task = noTaskIds ? "" : "." + (noTrunc ? line.TaskId : HumanText.ShortId(line.TaskId));
-        return $"{Visible.Value(name)}.{slot}{task}@{Visible.Value(_hosts.GetValueOrDefault(line.NodeId, line.NodeId))}";
+        return $"{Visible.Value(name)}.{slot}{task}@{Visible.Value(host)}";
+    }
+
+    /// <summary>A node may join while the logs are followed. One that was removed is shown by its id.</summary>
+    private async Task<string> HostAsync(string nodeId, CancellationToken ct)
+    {
+        if (_hosts.TryGetValue(nodeId, out string? known)) return known;
+        try
+        {
+            foreach (Node node in await daemon.ListNodesAsync(ct)) _hosts[node.Id] = node.Spec.Name;
+        }
+        catch (RpcException e) when (e.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded)
+        {
+            return nodeId; // an election must not end the logs
+        }
+
+        _hosts.TryAdd(nodeId, nodeId);
+        return _hosts[nodeId];
     }
 
     /// <param name="slotNodeId">Empty unless the service is global.</param>

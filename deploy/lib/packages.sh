@@ -34,14 +34,21 @@ run_apt() {
 unpack_package() {
     local to=/var/cache/cluster-packages/${2:-$1}
     if [[ ! -d $to ]]; then
-        step "downloading $1"
-        rm -rf "$to.part"
-        mkdir -p "$to.part/debs"
-        unpack_packages "$to.part/debs" "$to.part/files" "$1" || die "apt could not download $1: see its messages above, then try again"
-        mv "$to.part/files" "$to"
-        rm -rf "$to.part"
+        # Tests that run side by side may need the same package.
+        mkdir -p "${to%/*}"
+        (flock 8 && { [[ -d $to ]] || download_package "$1" "$to"; }) 8>"$to.lock" || return 1
     fi
     echo "$to"
+}
+
+# download_package NAME DIRECTORY: the directory appears only when it has all files.
+download_package() {
+    local to=$2
+    step "downloading $1"
+    rm -rf "$to.part"
+    mkdir -p "$to.part/debs"
+    unpack_packages "$to.part/debs" "$to.part/files" "$1" || die "apt could not download $1: see its messages above, then try again"
+    mv "$to.part/files" "$to" && rm -rf "$to.part"
 }
 
 # unpack_packages DEBS DIRECTORY NAME…: the files of packages that are not installed; what was fetched stays in DEBS.
@@ -50,7 +57,7 @@ unpack_packages() {
     shift 2
     mkdir -p "$target"
     (cd "$debs" && { download "$@" 2>/dev/null || { update_package_lists && download "$@"; }; }) >&2 || return 1
-    for deb in "$debs"/*.deb; do dpkg-deb --extract "$deb" "$target"; done
+    for deb in "$debs"/*.deb; do dpkg-deb --extract "$deb" "$target" || return 1; done
 }
 
 # debian_mirror: prints the address of the mirror that this machine uses.

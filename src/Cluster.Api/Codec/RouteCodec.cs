@@ -7,7 +7,14 @@ namespace Cluster.Api.Codec;
 /// </summary>
 public static class RouteCodec
 {
-    public static V1.Route ToProto(this RouteSpec model) => new()
+    /// <summary>Encodes the route of a spec. An older program that would drop some options gets a route that managers refuse.</summary>
+    public static V1.Route ToProto(this RouteSpec model) => Encode(model, closesOlder: model.NeedsThirdLevel);
+
+    /// <summary>Encodes a route in effect. An older proxy returns 403 where it would skip a guard or serve the wrong thing.</summary>
+    public static V1.Route ToServedProto(this RouteSpec model) =>
+        Encode(model, closesOlder: model.Condition.Length > 0 || !model.Middlewares.All(static one => one.IsOptional));
+
+    private static V1.Route Encode(RouteSpec model, bool closesOlder) => new()
     {
         Host = model.Host,
         Path = model.Path,
@@ -33,7 +40,11 @@ public static class RouteCodec
         Key = model.Key,
         ProxyProtocol = model.SendsProxyHeader,
         Priority = model.Priority,
-        Closed = model.IsClosed,
+        Closed = model.IsClosed || closesOlder,
+        ClosedOnlyForOlder = closesOlder && !model.IsClosed,
+        Middlewares = { model.Middlewares.Select(RouteMiddlewareCodec.ToProto) },
+        CertificateDomains = { model.CertificateDomains },
+        Condition = model.Condition,
     };
 
     public static RouteSpec ToModel(this V1.Route proto) => new()
@@ -62,20 +73,24 @@ public static class RouteCodec
         Key = proto.Key,
         SendsProxyHeader = proto.ProxyProtocol,
         Priority = proto.Priority,
-        IsClosed = proto.Closed,
+        IsClosed = proto.Closed && !proto.ClosedOnlyForOlder,
+        Middlewares = FieldReader.List(proto.Middlewares, "middlewares", RouteMiddlewareCodec.ToModel),
+        CertificateDomains = FieldReader.Texts(proto.CertificateDomains),
+        Condition = proto.Condition,
     };
 
     public static V1.RoutesOfService ToProto(this ServiceRoutes model) => new()
     {
         ServiceId = model.Id.ToString(),
         Name = model.Name,
-        Routes = { model.Routes.Select(ToProto) },
+        Routes = { model.Routes.Select(ToServedProto) },
+        UpstreamPorts = { model.UpstreamPorts },
         Wakes = model.Wakes,
     };
 
     public static ServiceRoutes ToModel(this V1.RoutesOfService proto) => new(
         FieldReader.RequiredId<ServiceId>(proto.ServiceId, "service_id"), proto.Name,
-        FieldReader.List(proto.Routes, "routes", ToModel)) { Wakes = proto.Wakes };
+        FieldReader.List(proto.Routes, "routes", ToModel)) { Wakes = proto.Wakes, UpstreamPorts = [.. proto.UpstreamPorts] };
 
     /// <summary>Leaves out the keys.</summary>
     public static V1.RouteConfig ToPublicProto(this RouteSettings model)

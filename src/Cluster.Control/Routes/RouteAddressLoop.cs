@@ -12,13 +12,17 @@ internal sealed class RouteAddressLoop : IControlLoop
 {
     /// <summary>The services with routes or with Traefik's labels, whether or not those are read.</summary>
     private readonly SortedSet<ServiceId> _candidates = [];
-    private bool _isExhausted;
+
+    /// <summary>The services of the route table, if that may have more than the candidates, such as an authentication server.</summary>
+    private SortedSet<ServiceId> _named = [];
+    private bool _isExhausted, _isTableStale;
 
     public void OnEvent(Change change, WorkQueue queue)
     {
+        _isTableStale |= change.Row is ClusterRecord or SecretRecord || RouteCommands.ChangesSpec(change);
         switch (change)
         {
-            case { After: TaskRecord task } when _candidates.Contains(task.ServiceId) && Lacks(task):
+            case { After: TaskRecord task } when (_candidates.Contains(task.ServiceId) || _named.Contains(task.ServiceId)) && Lacks(task):
                 queue.Tasks.Add(task.Id);
                 break;
             case { After: ServiceRecord service } when RouteTable.MayHaveRoutes(service.Spec, readsLabels: true):
@@ -31,7 +35,7 @@ internal sealed class RouteAddressLoop : IControlLoop
             case { After: ClusterRecord { Routes.ReadsTraefikLabels: true } }:
             case { Before: AddressClaim, After: null } when _isExhausted:
                 _isExhausted = false;
-                queue.Services.UnionWith(_candidates);
+                queue.Services.UnionWith(_candidates.Concat(_named));
                 break;
         }
     }
@@ -39,11 +43,13 @@ internal sealed class RouteAddressLoop : IControlLoop
     public void Reset()
     {
         _candidates.Clear();
+        _named.Clear();
         _isExhausted = false;
     }
 
     public ReconcileResult Reconcile(WorkingTransaction transaction, WorkQueue queue, ReconcileContext context)
     {
+        if (_isTableStale) FindNamed(transaction, queue);
         if (queue.IsEmpty) return ReconcileResult.Done;
         foreach (ServiceId id in queue.Services.Where(id => IsRouted(transaction, id)))
             queue.Tasks.UnionWith(transaction.TasksOfService(id).Where(Lacks).Select(static task => task.Id));
@@ -74,9 +80,21 @@ internal sealed class RouteAddressLoop : IControlLoop
         return result with { MoreWork = !queue.IsEmpty };
     }
 
-    private static bool IsRouted(StoreView view, ServiceId id) =>
+    private void FindNamed(StoreView view, WorkQueue queue)
+    {
+        _isTableStale = false;
+        bool mayName = RouteCommands.SettingsOf(view).ReadsTraefikLabels
+            || _candidates.Any(id => view.GetService(id)?.Spec.Routes.Any(static route => route.NeedsThirdLevel) == true);
+        SortedSet<ServiceId> named = mayName
+            ? [.. RouteCommands.TableOf(view).Services.Where(static service => service.Ports.Any()).Select(static service => service.Id)]
+            : [];
+        queue.Services.UnionWith(named.Except(_named));
+        _named = named;
+    }
+
+    private bool IsRouted(StoreView view, ServiceId id) =>
         view.GetService(id) is { Removing: false, Spec: { Network: NetworkMode.Bridge } spec }
-            && RouteTable.MayHaveRoutes(spec, RouteCommands.SettingsOf(view).ReadsTraefikLabels);
+            && (_named.Contains(id) || RouteTable.MayHaveRoutes(spec, RouteCommands.SettingsOf(view).ReadsTraefikLabels));
 
     /// <summary>A new task gets the addresses of its template first.</summary>
     private static bool Lacks(TaskRecord task) =>

@@ -3,6 +3,7 @@ using Cluster.Control.Allocator;
 using Cluster.Control.Api;
 using Cluster.Model.Login;
 using Cluster.Model.Routes;
+using Cluster.Model.Routes.Middlewares;
 using Cluster.Model.Routes.Traefik;
 
 namespace Cluster.Control.Routes;
@@ -20,7 +21,8 @@ public static class RouteCommands
     /// Returns the routes in effect. An automatic rollback can bring back a conflict; the older service wins.
     /// </summary>
     public static RouteTable TableOf(StoreView view) =>
-        RouteTable.Of(Candidates(view), SettingsOf(view).ReadsTraefikLabels).WithDashboard(SettingsOf(view).DashboardHost);
+        RouteTable.Of(Candidates(view), SettingsOf(view).ReadsTraefikLabels).WithDashboard(SettingsOf(view).DashboardHost)
+            .WithUpstreams(view.Services);
 
     public static Result<RouteSettings> Configure(
         WorkingTransaction transaction, Func<RouteSettings, RouteSettings> change)
@@ -65,6 +67,14 @@ public static class RouteCommands
         return true;
     }
 
+    /// <summary>Whether a service comes, goes or gets another spec. Any service may be the one that a middleware names.</summary>
+    internal static bool ChangesSpec(Change change)
+    {
+        return SpecOf(change.Before) != SpecOf(change.After);
+
+        static ServiceSpec? SpecOf(object? row) => row is ServiceRecord { Removing: false } service ? service.Spec : null;
+    }
+
     /// <summary>Returns the services on which the routes depend, oldest first.</summary>
     internal static List<(ServiceId Id, ServiceSpec Spec)> Candidates(StoreView view, bool readsLabels = false)
     {
@@ -96,6 +106,7 @@ internal static class RouteChecks
     {
         if (view.Cluster is not { FeatureLevel: >= FeatureLevels.Second })
             return spec.Routes.IsEmpty ? null : RouteCommands.TooOld;
+        if (MiddlewareChecks.Check(view, spec) is { } unfit) return unfit;
         bool readsLabels = RouteCommands.SettingsOf(view).ReadsTraefikLabels;
         bool isRouted = RouteTable.MayHaveRoutes(spec, readsLabels);
         if (!isRouted && spec.Ports.IsEmpty) return null;

@@ -63,10 +63,10 @@ internal sealed class RouteControlService(
         {
             V1.ListedRoute listed = new()
             {
-                Route = route.ToProto(),
+                Route = route.ToServedProto(),
                 Service = service.Name,
                 FromLabels =
-                    !view.GetService(service.Id)!.Spec.Routes.Any(own => own with { Port = route.Port } == route),
+                    !view.GetService(service.Id)!.Spec.Routes.Any(own => own with { Port = route.Port, Middlewares = route.Middlewares } == route),
                 HealthyTasks = healthy,
                 Tasks = tasks.Length,
             };

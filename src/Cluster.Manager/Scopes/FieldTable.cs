@@ -58,9 +58,25 @@ internal static class FieldTable
             ["Route"] = new(
                 "host path match tcp_port port tls scheme strip prefix redirect redirect_from permanent "
                     + "request_headers response_headers timeout_ticks max_body_bytes users allow deny sticky_cookie "
-                    + "certificate key proxy_protocol",
-                denied: "priority closed"
+                    + "certificate key proxy_protocol certificate_domains middlewares closed closed_only_for_older",
+                denied: "priority condition"
             ),
+            ["RouteMiddleware"] = new(
+                "redirect compression cors maintenance error_page rate_limit concurrency_limit forward_auth caching",
+                denied: "allow_list basic_auth header_changes path_rewrite"
+            ),
+            ["RouteUpstream"] = new("address", denied: "caller service"),
+            ["RouteRedirect"] = new("from to permanent"),
+            ["RouteCompression"] = new("encodings min_bytes included_types excluded_types"),
+            ["RouteCors"] = new("origins origin_patterns methods headers exposed_headers credentials max_age_ticks"),
+            ["RouteMaintenance"] = new("upstream allow"),
+            ["RouteErrorPage"] = new("upstream first_status last_status new_status"),
+            ["RouteRateLimit"] = new("requests period_ticks burst key"),
+            ["RouteConcurrencyLimit"] = new("max key"),
+            ["RouteForwardAuth"] = new(
+                "upstream copied_headers copied_header_pattern sent_headers copied_cookies keep_method"
+            ),
+            ["RouteCaching"] = new(""),
             ["Autoscaling"] = new(
                 "min_replicas max_replicas cpu_percent memory_percent requests_per_second schedule time_zone "
                     + "down_delay_ticks idle_ticks"

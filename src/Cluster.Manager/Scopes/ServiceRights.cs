@@ -3,6 +3,7 @@ using Cluster.Model.Identities;
 using Cluster.Model.Objects;
 using Cluster.Model.Placement;
 using Cluster.Model.Routes;
+using Cluster.Model.Routes.Middlewares;
 using Cluster.Model.Routes.Traefik;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
@@ -35,6 +36,8 @@ internal static class ServiceRights
             ?? spec.Networks.FirstError(attachment => CheckAttachment(view, spec, attachment))
             ?? spec.Ports.FirstError(port => CheckPort(view, port.PublishedPort))
             ?? spec.Routes.FirstError(route => CheckRoute(view, route))
+            ?? spec.Routes.SelectMany(UpstreamResolver.Upstreams)
+                .FirstError(upstream => CheckUpstream(view, spec, upstream))
             ?? CheckTraefik(view, spec)
             ?? NamedServices(spec).FirstError(name => CheckNeighbour(view, name));
         return error.In($"service {spec.Name}");
@@ -160,7 +163,28 @@ internal static class ServiceRights
     {
         IEnumerable<string> secrets = new[] { route.Certificate, route.Key }.Where(static name => name.Length > 0);
         return (route.TcpPort > 0 ? CheckPort(view, route.TcpPort) : CheckHost(view, route.Host))
+            ?? route.CertificateDomains.FirstError(domain => CheckHost(view, domain))
             ?? secrets.FirstError(name => view.CheckFileUse(SecretKind.Secret, name));
+    }
+
+    /// <summary>The proxy sends these requests from the host's network, and shows the responses to clients.</summary>
+    private static ClusterError? CheckUpstream(ScopedView view, ServiceSpec spec, Upstream upstream)
+    {
+        if (upstream.IsConfig)
+        {
+            return view.CheckFileUse(SecretKind.Config, upstream.Address);
+        }
+
+        if (upstream.Url is null || view.AllowsHost)
+        {
+            return null;
+        }
+
+        // A short name could come to mean a service outside any stack.
+        bool isOwn = !upstream.IsExternal && view.OwnsServiceName(upstream.Host);
+        return isOwn
+            ? null
+            : Denial.OfHost($"the server {upstream.Host}, which is not named {view.StackOf(spec)}_SERVICE,");
     }
 
     /// <summary>

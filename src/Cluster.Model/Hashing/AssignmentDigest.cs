@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Cluster.Model.Routes;
+using Cluster.Model.Routes.Middlewares;
 
 namespace Cluster.Model.Hashing;
 
@@ -187,8 +188,15 @@ public static class AssignmentDigest
             hash.Add(RouteSyntax.Format(route));
             hash.Add((long)route.Priority);
             hash.Add(route.IsClosed);
+            foreach (RouteMiddleware middleware in route.Middlewares)
+            {
+                // The text does not show where one middleware ends.
+                hash.Add((long)MiddlewareSyntax.Write([middleware]).Count);
+                if (middleware is UpstreamMiddleware caller) hash.Add(caller.Upstream.Service);
+            }
         }
 
+        foreach (int port in service.UpstreamPorts) hash.Add((long)port);
         return Finish(hash);
     }
 

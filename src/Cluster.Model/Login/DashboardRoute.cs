@@ -65,6 +65,10 @@ public static class DashboardRoute
             }
         }
 
-        return new RouteTable(services.ToValueList(), notes.ToValueList());
+        return table with
+        {
+            Services = services.ToValueList(),
+            Notes = notes.ToValueList(),
+        };
     }
 }

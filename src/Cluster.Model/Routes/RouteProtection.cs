@@ -1,3 +1,5 @@
+using Cluster.Model.Routes.Middlewares;
+
 namespace Cluster.Model.Routes;
 
 /// <summary>Tells which routes keep requests away from tasks, and which other routes could bypass them.</summary>
@@ -5,16 +7,26 @@ public static class RouteProtection
 {
     /// <summary>Whether the route refuses or challenges some clients.</summary>
     public static bool IsGuarded(this RouteSpec route) =>
-        route.IsClosed || !route.Users.IsEmpty || !route.Allow.IsEmpty || !route.Deny.IsEmpty;
+        route.IsClosed
+        || !route.Users.IsEmpty
+        || !route.Allow.IsEmpty
+        || !route.Deny.IsEmpty
+        || route.Middlewares.Any(static middleware => middleware.IsGuard);
 
     /// <summary>Whether the route refuses, challenges or redirects some requests.</summary>
-    public static bool Protects(this RouteSpec route) => route.IsGuarded() || route.Redirect.Length > 0;
+    public static bool Protects(this RouteSpec route) =>
+        route.IsGuarded()
+        || route.Redirect.Length > 0
+        || route.Middlewares.Any(static middleware => middleware is Redirect);
 
     /// <summary>Whether the route forwards any request to a task.</summary>
     public static bool ReachesTasks(this RouteSpec route)
     {
         bool alwaysRedirects = route.Redirect.Length > 0 && route.RedirectFrom.Length == 0;
-        return !route.IsClosed && !alwaysRedirects;
+        bool redirectsRest = route.Middlewares.Any(static middleware =>
+            middleware is Redirect { From: "", To: not RouteSpec.ToHttps }
+        );
+        return !route.IsClosed && !alwaysRedirects && !redirectsRest;
     }
 
     /// <summary>Whether one request may match the hosts and paths of both routes.</summary>
@@ -39,6 +51,7 @@ public static class RouteProtection
             Match = route.Match,
             Tls = route.Tls,
             Priority = route.Priority,
+            Condition = route.Condition,
             IsClosed = true,
         };
 

@@ -70,5 +70,8 @@ public sealed record SiteFile(SecretId Id, string Name, ImmutableArray<byte> Con
     /// <summary>Returns the name of the secret with the certificate chain and the key of a host.</summary>
     public static string NameOf(string host) => Prefix + host;
 
+    /// <summary>Returns the name under which the proxies get a config with an error or maintenance page.</summary>
+    public static string NameOfPage(string config) => "page:" + config;
+
     public override string ToString() => $"{Name} ***";
 }

@@ -1,3 +1,5 @@
+using Cluster.Model.Routes.Middlewares;
+
 namespace Cluster.Model.Routes;
 
 /// <summary>
@@ -78,6 +80,19 @@ public sealed record RouteSpec
     /// <summary>The name of the secret with the private key, unless <see cref="Certificate"/> contains it.</summary>
     public string Key { get; init; } = "";
 
+    /// <summary>Wildcards for which the cluster gets certificates, besides the hosts of routes. From feature level 3 on.</summary>
+    public ValueList<string> CertificateDomains { get; init; } = [];
+
+    /// <summary>
+    /// In the order in which a request passes them: after <see cref="Allow"/> and <see cref="Redirect"/>, and before
+    /// <see cref="Strip"/>, <see cref="Prefix"/> and <see cref="RequestHeaders"/>. <see cref="Users"/> are checked before
+    /// the first <see cref="ForwardAuth"/> or <see cref="Caching"/>, or else last.
+    /// </summary>
+    public ValueList<RouteMiddleware> Middlewares { get; init; } = [];
+
+    /// <summary>A Traefik rule that a request must match besides host and path. Empty for most routes, and for all of specs.</summary>
+    public string Condition { get; init; } = "";
+
     /// <summary>Whether a connection to a task begins with the client's address, in the PROXY protocol.</summary>
     public bool SendsProxyHeader { get; init; }
 
@@ -88,6 +103,8 @@ public sealed record RouteSpec
     /// Whether all requests are refused, because a label that may protect the site is not understood.
     /// </summary>
     public bool IsClosed { get; init; }
+
+    public bool NeedsThirdLevel => !Middlewares.IsEmpty || !CertificateDomains.IsEmpty;
 
     /// <summary>Whether the proxy passes bytes on without reading them.</summary>
     public bool IsStream => TcpPort > 0 || Tls == RouteTls.Passthrough;
@@ -105,7 +122,7 @@ public sealed record RouteSpec
         if (TcpPort > 0) return true;
         if (IsStream || other.IsStream) return Tls != RouteTls.Off && other.Tls != RouteTls.Off;
         bool areApart = (Tls, other.Tls) is (RouteTls.Off, RouteTls.Required) or (RouteTls.Required, RouteTls.Off)
-            || (Priority != other.Priority && Priority > 0 && other.Priority > 0);
+            || (Priority != other.Priority && Priority > 0 && other.Priority > 0) || Condition != other.Condition;
         return !areApart && Path == other.Path && (Match == PathMatch.Exact) == (other.Match == PathMatch.Exact);
     }
 }

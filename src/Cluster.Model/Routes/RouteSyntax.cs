@@ -1,5 +1,6 @@
 using System.Globalization;
 using Cluster.Model.Parsing;
+using Cluster.Model.Routes.Middlewares;
 
 namespace Cluster.Model.Routes;
 
@@ -14,6 +15,7 @@ public static class RouteSyntax
     [
         "port", "tls", "scheme", "exact", "strip", "prefix", "redirect", "redirect-from", "permanent", "request-header",
         "response-header", "timeout", "max-body", "auth", "allow", "deny", "sticky", "cert", "key", "proxy-protocol",
+        "cert-domain", .. MiddlewareSyntax.Options,
     ];
 
     public static Result<RouteSpec> Parse(string text)
@@ -26,7 +28,7 @@ public static class RouteSyntax
 
     /// <param name="address">The host with its path, or <c>tcp:PORT</c>.</param>
     /// <param name="options">The value is null for an option that stands alone.</param>
-    public static Result<RouteSpec> Parse(string address, IEnumerable<(string Key, string? Value)> options)
+    public static Result<RouteSpec> Parse(string address, IReadOnlyList<(string Key, string? Value)> options)
     {
         Result<RouteSpec> route = ParseAddress(address.Trim());
         foreach ((string key, string? value) in options)
@@ -34,6 +36,7 @@ public static class RouteSyntax
             if (route.IsOk) route = With(route.Value, key, value);
         }
 
+        if (route.IsOk) route = MiddlewareSyntax.Read(route.Value, options);
         if (route.Error is { } error) return error with { Message = $"route '{address}': {error.Message}" };
         return RouteValidator.Validate(route.Value) is { } invalid ? invalid : route;
     }
@@ -73,6 +76,9 @@ public static class RouteSyntax
         if (route.Certificate.Length > 0) yield return ("cert", route.Certificate);
         if (route.Key.Length > 0) yield return ("key", route.Key);
         if (route.SendsProxyHeader) yield return ("proxy-protocol", null);
+        foreach (string domain in route.CertificateDomains) yield return ("cert-domain", domain);
+        if (route.Condition.Length > 0) yield return ("if", route.Condition);
+        foreach ((string, string?) option in MiddlewareSyntax.Write(route.Middlewares)) yield return option;
     }
 
     private static Result<RouteSpec> ParseAddress(string address)
@@ -102,6 +108,7 @@ public static class RouteSyntax
         ("strip" or "sticky", "") => ClusterError.Invalid($"{key} has an empty value"),
         ("strip", _) => route with { Strip = [.. route.Strip, value is null or "true" ? route.Path : value] },
         ("sticky", _) => route with { StickyCookie = value is null or "true" ? DefaultCookie : value },
+        _ when MiddlewareSyntax.Options.Contains(key, StringComparer.Ordinal) => route,
         (_, null or "") when Options.Contains(key, StringComparer.Ordinal) =>
             ClusterError.Invalid($"{key} needs a value: write {key}=…"),
         ("port", { } text) => Then(Port(text), port => route with { Port = port }),
@@ -118,6 +125,7 @@ public static class RouteSyntax
         ("allow", { } text) => route with { Allow = [.. route.Allow, text] },
         ("deny", { } text) => route with { Deny = [.. route.Deny, text] },
         ("cert", { } text) => route with { Certificate = text },
+        ("cert-domain", { } text) => route with { CertificateDomains = [.. route.CertificateDomains, text.ToLowerInvariant()] },
         ("key", { } text) => route with { Key = text },
         _ => ClusterError.Invalid($"unknown option '{key}': "
             + (NearestName.Of(key, Options) is { } near ? $"did you mean {near}?"

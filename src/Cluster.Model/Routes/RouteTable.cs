@@ -9,8 +9,11 @@ public sealed record ServiceRoutes(ServiceId Id, string Name, ValueList<RouteSpe
     /// <summary>Whether the service scales to zero, so that its requests wait for a task.</summary>
     public bool Wakes { get; init; }
 
+    /// <summary>The ports to which middlewares send requests. A service with such a port need not have routes.</summary>
+    public ValueList<int> UpstreamPorts { get; init; } = [];
+
     /// <summary>The ports of the tasks that the proxies connect to.</summary>
-    public IEnumerable<int> Ports => Routes.Where(RouteProtection.ReachesTasks).Select(static route => route.Port).Distinct();
+    public IEnumerable<int> Ports => Routes.Where(RouteProtection.ReachesTasks).Select(static route => route.Port).Union(UpstreamPorts);
 }
 
 /// <summary>
@@ -95,7 +98,8 @@ public sealed record RouteTable(ValueList<ServiceRoutes> Services, ValueList<Rou
         bool areRouters = loser.Priority > 0 && (winner.Priority > 0 || winner.IsStream);
         if (!areRouters || !loser.Protects()) return false;
         bool coversPorts = winner.Tls == loser.Tls || winner.Tls == RouteTls.Optional;
-        bool protectsAlike = (winner.Users, winner.Allow, winner.RedirectFrom) == (loser.Users, loser.Allow, loser.RedirectFrom);
+        bool protectsAlike = (winner.Users, winner.Allow, winner.RedirectFrom, winner.Middlewares)
+            == (loser.Users, loser.Allow, loser.RedirectFrom, loser.Middlewares);
         bool isAsSafe = !winner.ReachesTasks() || (loser.ReachesTasks() && protectsAlike);
         return !(coversPorts && isAsSafe);
     }

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Net;
 using System.Text.RegularExpressions;
+using Cluster.Model.Routes.Middlewares;
 
 namespace Cluster.Model.Routes;
 
@@ -9,7 +10,7 @@ public static class RouteValidator
 {
     public const int MaxRoutes = 100;
 
-    private const int MaxItems = 100, MaxText = 4096;
+    internal const int MaxItems = 100, MaxText = 4096;
 
     private static readonly SearchValues<char> NotInPaths = SearchValues.Create(" ?#%,*\"\\");
 
@@ -27,8 +28,13 @@ public static class RouteValidator
         {
             RouteSpec route = spec.Routes[i];
             if (Validate(route) is { } error) return error;
-            if (route.Priority != 0 || route.IsClosed)
-                return Refuse(route, "priority and closed are set by the cluster alone");
+            if (route.Priority != 0 || route.IsClosed || route.Condition.Length > 0)
+            {
+                return Refuse(route, "priority and closed are set by the cluster alone, and so is condition. "
+                    + "If the route has options that your 'cluster' program does not know, upgrade that program");
+            }
+
+            if (Unwritable(route) is { } unwritable) return unwritable;
             if (spec.Routes.Take(i).Any(route.ConflictsWith)) return Refuse(route, "it is given twice");
         }
 
@@ -36,7 +42,7 @@ public static class RouteValidator
     }
 
     public static ClusterError? Validate(RouteSpec route) =>
-        (Address(route) ?? (route.IsStream ? Stream(route) : Http(route)) ?? Lists(route)) is { } problem
+        (Address(route) ?? (route.IsStream ? Stream(route) : Http(route)) ?? Lists(route) ?? Steps(route)) is { } problem
             ? Refuse(route, problem)
             : null;
 
@@ -63,6 +69,25 @@ public static class RouteValidator
     public static bool IsHost(string host) => host == RouteSpec.AnyHost
         || (host.Length <= 253 && (host.StartsWith("*.", StringComparison.Ordinal) ? host[2..] : host).Split('.')
             .All(IsLabel));
+
+    internal static bool IsName(string text) => text.Length is > 0 and <= MaxText && text.All(IsToken);
+
+    /// <summary>The text of a route is what users inspect and export, so it must say everything.</summary>
+    private static ClusterError? Unwritable(RouteSpec route)
+    {
+        if (route.Middlewares.IsEmpty) return null;
+        Result<RouteSpec> written = RouteSyntax.Parse(RouteSyntax.Format(route));
+        if (written.Error is { } error) return error;
+        return written.Value.Middlewares == route.Middlewares
+            ? null
+            : Refuse(route, "its middlewares must be those that --route can give, in the order of RouteMiddleware's fields");
+    }
+
+    private static string? Steps(RouteSpec route) => route.Middlewares.Count > MaxItems
+        ? $"a route has at most {MaxItems} middlewares"
+        : route.Middlewares.Select(static middleware => middleware.FindProblem()).FirstOrDefault(static problem => problem is not null);
+
+    private static bool IsWildcard(string host) => host is ['*', '.', ..] && IsHost(host);
 
     private static bool IsLabel(string label) => label is { Length: > 0 and <= 63 } and not (['-', ..] or [.., '-'])
         && label.All(static c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c is '-' or '_');
@@ -104,7 +129,10 @@ public static class RouteValidator
         _ when !route.StickyCookie.All(IsToken) => $"'{route.StickyCookie}' is not a name for a cookie",
         { Key.Length: > 0, Certificate: "" } => "key needs cert",
         { Certificate.Length: > 0, Tls: RouteTls.Off } => "cert cannot be used with tls=off",
-        _ => Redirect(route),
+        { CertificateDomains.IsEmpty: false } and ({ Tls: RouteTls.Off } or { Certificate.Length: > 0 }) =>
+            "cert-domain cannot be used with cert or tls=off",
+        _ => Redirect(route)
+            ?? OptionChecks.Each("cert-domain", route.CertificateDomains, IsWildcard, "a wildcard such as *.example.org"),
     };
 
     private static string? Redirect(RouteSpec route)
@@ -113,28 +141,18 @@ public static class RouteValidator
             return route.IsPermanent || route.RedirectFrom.Length > 0
                 ? "permanent and redirect-from need redirect"
                 : null;
-        if (!IsText(route.Redirect) || !IsText(route.RedirectFrom))
-            return "a redirect has only printable ASCII characters";
-        if (route.RedirectFrom.Length == 0)
-        {
-            return route.Redirect == RouteSpec.ToHttps
-                || (Uri.TryCreate(route.Redirect, UriKind.Absolute, out Uri? url) && url.Scheme is "http" or "https")
-                ? null
-                : $"redirect={route.Redirect} is not a URL such as https://www.example.org";
-        }
-
-        try
-        {
-            Compile(route.RedirectFrom);
-            return null;
-        }
-        catch (ArgumentException e)
-        {
-            return $"redirect-from is not a regular expression: {e.Message}";
-        }
+        return FindRedirectProblem(route.RedirectFrom, route.Redirect);
     }
 
-    private static string? Lists(RouteSpec route)
+    internal static string? FindRedirectProblem(string from, string to)
+    {
+        if (!IsText(to) || !IsText(from)) return "a redirect has only printable ASCII characters";
+        if (from.Length > 0) return OptionChecks.Patterns("redirect-from", [from]);
+        bool isUrl = Uri.TryCreate(to, UriKind.Absolute, out Uri? url) && url.Scheme is "http" or "https";
+        return isUrl || to == RouteSpec.ToHttps ? null : $"redirect={to} is not a URL such as https://www.example.org";
+    }
+
+    internal static string? Lists(RouteSpec route)
     {
         ValueList<string>[] lists =
             [route.Strip, route.RequestHeaders, route.ResponseHeaders, route.Users, route.Allow, route.Deny];
@@ -154,7 +172,7 @@ public static class RouteValidator
         && !path.AsSpan().ContainsAny(NotInPaths) && !path.Contains("//", StringComparison.Ordinal)
         && !path.Split('/').Any(static segment => segment is "." or ".."));
 
-    private static bool IsText(string text) =>
+    internal static bool IsText(string text) =>
         text.Length <= MaxText && !text.AsSpan().ContainsAnyExceptInRange(' ', '~');
 
     private static bool IsToken(char c) => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.';

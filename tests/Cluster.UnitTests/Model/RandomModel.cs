@@ -64,7 +64,13 @@ internal sealed class RandomModel(int seed)
         if (type == typeof(Labels)) return Labels.From(Enumerable.Range(0, _random.Next(4)).Select(_ => KeyValuePair.Create(Text(1), Text(0))));
         if (type == typeof(ImmutableArray<byte>)) return Bytes();
         if (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(ValueList<>)) return List(type.GetGenericArguments()[0]);
-        return Record(type);
+        return Record(type.IsAbstract ? Subtype(type) : type);
+    }
+
+    private Type Subtype(Type type)
+    {
+        Type[] types = [.. type.Assembly.GetTypes().Where(other => other.IsSubclassOf(type) && !other.IsAbstract)];
+        return types[_random.Next(types.Length)];
     }
 
     private object Level() => _random.Next(FeatureLevels.First, FeatureLevels.Supported + 1);

@@ -1,6 +1,7 @@
 using Cluster.Control.Routes;
 using Cluster.Model.Hashing;
 using Cluster.Model.Routes;
+using Cluster.Model.Routes.Middlewares;
 
 namespace Cluster.Control.Dispatcher.Assignments;
 
@@ -12,9 +13,10 @@ internal static class RouteItems
     /// <param name="present">The items before the change.</param>
     public static bool MayChange(StoreView view, Change change, ItemGroup present) => change.Row switch
     {
-        ServiceRecord => RoutedSpec(view, change.Before) != RoutedSpec(view, change.After),
+        ServiceRecord => RoutedSpec(view, change.Before) != RoutedSpec(view, change.After)
+            || (RouteCommands.ChangesSpec(change) && present.Items.Any(CallsServers)),
         ClusterRecord cluster => cluster.Routes.ReadsTraefikLabels || cluster.Routes.DashboardHost.Length > 0 || !present.Items.IsEmpty,
-        SecretRecord secret => secret.Kind == SecretKind.Secret && !present.Items.IsEmpty,
+        SecretRecord => !present.Items.IsEmpty,
         _ => false,
     };
 
@@ -27,8 +29,13 @@ internal static class RouteItems
             .Concat(table.CertifiedHosts.Select(SiteFile.NameOf)).Append(SiteFile.Challenge)
             .Distinct(StringComparer.Ordinal)
             .Select(name => view.FindSecretByName(SecretKind.Secret, name)).OfType<SecretRecord>().Select(Of);
-        return new([.. table.Services.Select(Of).Concat(secrets).OrderBy(static item => item.Key)]);
+        IEnumerable<AssignmentItem> pages = table.Services.SelectMany(static service => service.Routes)
+            .SelectMany(UpstreamResolver.PageConfigs).Distinct(StringComparer.Ordinal)
+            .Select(name => view.FindSecretByName(SecretKind.Config, name)).OfType<SecretRecord>().Select(Of);
+        return new([.. table.Services.Select(Of).Concat(secrets).Concat(pages).OrderBy(static item => item.Key)]);
     }
+
+    private static bool CallsServers(AssignmentItem item) => item.Content is ServiceRoutes service && service.CallsServers();
 
     private static ServiceSpec? RoutedSpec(StoreView view, object? row) =>
         row is ServiceRecord { Removing: false } service
@@ -40,7 +47,8 @@ internal static class RouteItems
 
     private static AssignmentItem Of(SecretRecord secret)
     {
-        SiteFile file = new(new SecretId(AssignmentDigest.ForProxy(secret.Id.Value)), secret.Name, secret.Content);
+        string name = secret.Kind == SecretKind.Config ? SiteFile.NameOfPage(secret.Name) : secret.Name;
+        SiteFile file = new(new SecretId(AssignmentDigest.ForProxy(secret.Id.Value)), name, secret.Content);
         return new(AssignmentKey.Of(file.Id), AssignmentDigest.ForProxy(AssignmentDigest.Of(secret)), file);
     }
 }

@@ -1,0 +1,25 @@
+namespace Cluster.Model.Routes.Middlewares;
+
+/// <summary>Like <see cref="RouteSpec.Users"/>, at a chosen step. Only routes from labels have it.</summary>
+public sealed record BasicAuth : RouteMiddleware
+{
+    public ValueList<string> Users { get; init; } = [];
+
+    /// <summary>The header in which the task gets the user's name, or empty.</summary>
+    public string UserHeader { get; init; } = "";
+
+    public override bool IsGuard => true;
+
+    internal override void Write(OptionWriter options) => options.Each("auth", Users).Text("auth-header", UserHeader);
+
+    internal override string? FindProblem()
+    {
+        if (Users.IsEmpty)
+        {
+            return "auth needs a user";
+        }
+
+        ValueList<string> headers = UserHeader.Length == 0 ? [] : [UserHeader + ":"];
+        return RouteValidator.Lists(new RouteSpec { Users = Users, RequestHeaders = headers });
+    }
+}

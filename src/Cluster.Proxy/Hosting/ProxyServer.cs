@@ -4,6 +4,7 @@ using System.Security.Authentication;
 using System.Text;
 using Cluster.Api.Codec;
 using Cluster.Proxy.Http;
+using Cluster.Proxy.Middlewares;
 using Cluster.Proxy.Routing;
 using Cluster.Proxy.Tls;
 using Cluster.Rpc.Server.Listening;
@@ -31,6 +32,7 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
 
     private readonly Dictionary<int, WebApplication> _servers = [];
     private readonly List<Task> _closing = [];
+    private readonly StepFactory _steps = new();
     private Dictionary<string, TaskPool> _pools = [];
     private Dictionary<string, string> _contents = [];
     private volatile RouteMap _map = RouteMap.Empty;
@@ -52,6 +54,7 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
             _contents = secrets.Contents.ToDictionary(
                 static file => file.Key, static file => file.Value.ToStringUtf8());
         if (request.Secrets is not null || map != _map) _secrets = _secrets.Next(map, _contents, time);
+        _steps.Upstreams.Use(_pools, request.Secrets);
         _map = map;
         V1.ProxyStatus status = new()
         {
@@ -78,6 +81,7 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
     {
         await Task.WhenAll([.. _closing, .. _servers.Values.Select(CloseAsync)]);
         foreach (TaskPool pool in _pools.Values) pool.Update(new Dictionary<string, string>());
+        _steps.Dispose();
     }
 
     /// <summary>Returns the present map if only tasks have changed.</summary>
@@ -94,7 +98,7 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
             pool.Waiting.Update(service.Wakes ? RequestWaits : null, target.Tasks.Count > 0);
             pool.Update(target.Tasks, target.Canaries, target.CanaryShare);
             routes.AddRange(
-                service.Routes.Select(spec => known.GetValueOrDefault((pool, spec)) ?? new LiveRoute(spec, pool)));
+                service.Routes.Select(spec => known.GetValueOrDefault((pool, spec)) ?? new LiveRoute(spec, pool, _steps)));
         }
 
         foreach (TaskPool gone in _pools.Values.Except(pools.Values)) gone.Update(new Dictionary<string, string>());

@@ -39,6 +39,9 @@ internal sealed class BasicAuthentication(IReadOnlyList<string> users)
         }
     }
 
+    /// <summary>Returns the name in a header that was accepted, as the value for another header.</summary>
+    public static string UserOf(string header) => Encoding.Latin1.GetString(Convert.FromBase64String(header[Scheme.Length..])).Split(':')[0];
+
     private bool Accepts(byte[] login)
     {
         int colon = Array.IndexOf(login, (byte)':');

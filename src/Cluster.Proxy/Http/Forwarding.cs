@@ -1,7 +1,6 @@
 using System.Net.Http.Headers;
 using Cluster.Proxy.Routing;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Http.Features;
 using Yarp.ReverseProxy.Forwarder;
 
 namespace Cluster.Proxy.Http;
@@ -11,8 +10,7 @@ namespace Cluster.Proxy.Http;
 /// has no body, and got no response. Any other request may have had its effect, and is never repeated.
 /// A request may itself have killed the task that did not answer, so <see cref="MayTryAnotherTask"/> limits its spread.
 /// </summary>
-internal sealed class Forwarding(
-    HttpContext context, LiveRoute route, string target, IPAddress client, TimeProvider time) : HttpTransformer
+internal sealed class Forwarding(ProxiedRequest proxied, HttpContext context, LiveRoute route, TimeProvider time) : HttpTransformer
 {
     private const int MaxAttempts = 3;
     private const string Hsts = "Strict-Transport-Security";
@@ -28,9 +26,7 @@ internal sealed class Forwarding(
 
     private static readonly ForwarderRequestConfig Usual = ConfigOf(RequestTimeout, isHttp2: false);
 
-    private readonly long _began = time.GetTimestamp();
     private long _attemptBegan;
-    private Backend? _task;
     private string? _cookie;
     private bool _isAnswered;
     private HttpRequestMessage? _sent;
@@ -41,23 +37,25 @@ internal sealed class Forwarding(
     /// <summary>The only task that may get the request again, or null if any may.</summary>
     private Backend? _only;
 
-    public async Task RunAsync(IHttpForwarder forwarder)
+    public static Task RunAsync(ProxiedRequest request) => new Forwarding(request, request.Http, request.Route!, request.Time).RunAsync();
+
+    private async Task RunAsync()
     {
         HttpRequest request = context.Request;
-        bool isGrpc =
-            request.ContentType is { } type && type.StartsWith("application/grpc", StringComparison.OrdinalIgnoreCase)
-            && !type.StartsWith("application/grpc-web", StringComparison.OrdinalIgnoreCase);
-        bool isUpgrade = request.Headers.Upgrade.Count > 0 || request.Method == "CONNECT";
-        bool isSmall = !isUpgrade && context.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody == false;
-        bool isStream = isGrpc || isUpgrade || request.Headers.Accept == "text/event-stream";
+        bool isGrpc = proxied.IsGrpc, isUpgrade = proxied.IsUpgrade, hasBody = proxied.HasBody;
+        bool isSmall = !isUpgrade && !hasBody;
+        bool isStream = isGrpc || isUpgrade || request.Headers.Accept.ToString().Contains(ResponseStreams.EventType, StringComparison.Ordinal);
         TimeSpan timeout = route.Spec.Timeout > TimeSpan.Zero ? route.Spec.Timeout : isStream
             ? StreamTimeout
             : RequestTimeout;
         bool isHttp2 = isGrpc || (route.Spec.Scheme == RouteScheme.H2c && !isUpgrade);
         ForwarderRequestConfig config = timeout == RequestTimeout && !isHttp2 ? Usual : ConfigOf(timeout, isHttp2);
+        RequestKind kind = isSmall && !isStream ? RequestKind.Small : RequestKind.Stream;
+        if (hasBody && !isHttp2) kind = RequestKind.Upload;
         if (route.Spec.StickyCookie.Length > 0) _cookie = request.Cookies[route.Spec.StickyCookie];
 
         int status = StatusCodes.Status503ServiceUnavailable;
+        string reason = "the service has no healthy task";
         for (int attempt = 0; attempt < MaxAttempts
             && await route.Tasks.Waiting.PassAsync(route.Spec.Port, context.RequestAborted)
             && route.Tasks.Acquire(attempt == 0 ? _cookie : _only?.Cookie) is { } task; attempt++)
@@ -69,30 +67,40 @@ internal sealed class Forwarding(
             }
 
             context.Response.StatusCode = StatusCodes.Status200OK;
-            (_task, _attemptBegan) = (task, time.GetTimestamp());
+            proxied.Backend = task;
+            _attemptBegan = time.GetTimestamp();
             ForwarderError error;
             try
             {
                 // The transformer replaces this prefix.
-                error = await forwarder.SendAsync(
-                    context, "http://task/", task.ClientFor(isSmall && !isStream), config, this);
+                error = await proxied.Forwarder.SendAsync(context, "http://task/", task.ClientFor(kind), config, this);
             }
             finally
             {
                 task.Release();
             }
 
-            if (_isAnswered || context.Response.HasStarted) return;
+            if (error == ForwarderError.None) return;
+            Exception? failure = context.Features.Get<IForwarderErrorFeature>()?.Exception;
+            reason = ForwardingFailure.Describe(error, failure, route.Spec.Port, timeout);
+            if (_isAnswered || context.Response.HasStarted)
+            {
+                proxied.Reason ??= reason;
+                return;
+            }
+
             if (context.RequestAborted.IsCancellationRequested)
             {
+                proxied.Reason = ForwardingFailure.ClientLeft;
+                context.Response.StatusCode = StatusCodes.Status499ClientClosedRequest;
+
                 // A task that hangs must show in its figures. It is no failure, because long polls end this way too.
                 if (time.GetElapsedTime(_attemptBegan) is var waited && waited >= LeastAbandoned)
                     task.Counters.Response(StatusCodes.Status499ClientClosedRequest, waited);
                 return;
             }
 
-            Exception? failure = context.Features.Get<IForwarderErrorFeature>()?.Exception;
-            status = RefusalIn(failure) ?? context.Response.StatusCode;
+            status = ForwardingFailure.RefusalIn(failure)?.StatusCode ?? context.Response.StatusCode;
             if (failure is BadHttpRequestException) break;
             if (status >= StatusCodes.Status500InternalServerError) task.Counters.Error();
             bool isUnsent = failure is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError };
@@ -102,8 +110,7 @@ internal sealed class Forwarding(
             if (!MayTryAnotherTask()) _only = task;
         }
 
-        route.Tasks.Counters.Response(status, time.GetElapsedTime(_began));
-        await RequestHandler.AnswerAsync(context, status, _task is null ? "the service has no healthy task" : null);
+        await (proxied.Backend is null ? proxied.ExplainAsync(status, reason) : proxied.RespondAsync(status, reason));
     }
 
     /// <summary>
@@ -111,27 +118,18 @@ internal sealed class Forwarding(
     /// last one.
     /// </summary>
     private bool MayTryAnotherTask() =>
-        _unanswered == 0 || route.Tasks.Answered.Contains(target) || (_unanswered == 1 && route.Tasks.Count > 2);
+        _unanswered == 0 || route.Tasks.Answered.Contains(proxied.Target) || (_unanswered == 1 && route.Tasks.Count > 2);
 
     public override async ValueTask TransformRequestAsync(
         HttpContext httpContext, HttpRequestMessage proxyRequest, string destinationPrefix,
         CancellationToken cancellationToken)
     {
         _sent = proxyRequest;
-
-        // Only the proxy says where a request came from.
-        IHeaderDictionary given = httpContext.Request.Headers;
-        string sent = RequestTarget.Rewrite(route.Spec, target, out string? stripped), address = client.ToString();
-        given.Remove("Forwarded");
-        RequestSyntax.RemoveImitations(given);
-        Login.DashboardCookies.RemoveFrom(given);
-        given["X-Forwarded-For"] = given["X-Real-Ip"] = address;
-        given["X-Forwarded-Proto"] = httpContext.Request.Scheme;
-        given["X-Forwarded-Host"] = given.Host;
-        given["X-Forwarded-Port"] = httpContext.Request.IsHttps ? "443" : "80";
-        given["X-Forwarded-Prefix"] = stripped;
+        string sent = RequestTarget.Rewrite(route.Spec, proxied.Target, out string? stripped);
+        if (stripped is not null) httpContext.Request.Headers["X-Forwarded-Prefix"] = stripped;
         await base.TransformRequestAsync(httpContext, proxyRequest, destinationPrefix, cancellationToken);
-        foreach ((string name, string value) in route.RequestHeaders)
+        Upgrades.Offer(httpContext, proxyRequest);
+        foreach ((string name, string value) in route.RequestHeaders.Items)
         {
             RemoveHeader(proxyRequest, name);
             if (value.Length > 0 && !proxyRequest.Headers.TryAddWithoutValidation(name, value))
@@ -139,38 +137,39 @@ internal sealed class Forwarding(
         }
 
         string scheme = route.Spec.Scheme == RouteScheme.Https ? "https" : "http";
-        proxyRequest.RequestUri = new Uri($"{scheme}://{_task!.Host}:{route.Spec.Port}{sent}", in Verbatim);
+        proxyRequest.RequestUri = new Uri($"{scheme}://{proxied.Backend!.Host}:{route.Spec.Port}{sent}", in Verbatim);
     }
 
-    public override ValueTask<bool> TransformResponseAsync(
+    public override async ValueTask<bool> TransformResponseAsync(
         HttpContext httpContext, HttpResponseMessage? proxyResponse, CancellationToken cancellationToken)
     {
-        if (proxyResponse is null) return new(false);
+        if (proxyResponse is null) return false;
+        ResponseFraming.Repair(proxyResponse);
+        Upgrades.Check(proxyResponse, _sent!);
+        await base.TransformResponseAsync(httpContext, proxyResponse, cancellationToken);
+        Backend task = proxied.Backend!;
         _isAnswered = true;
-        route.Tasks.Answered.Add(target);
+        route.Tasks.Answered.Add(proxied.Target);
         long now = time.GetTimestamp();
-        _task!.Counters.Response((int)proxyResponse.StatusCode, time.GetElapsedTime(_attemptBegan, now));
-        route.Tasks.Counters.Response((int)proxyResponse.StatusCode, time.GetElapsedTime(_began, now));
-        ValueTask<bool> copied =
-            base.TransformResponseAsync(httpContext, proxyResponse, cancellationToken); // completes at once
+        task.Counters.Response((int)proxyResponse.StatusCode, time.GetElapsedTime(_attemptBegan, now));
+        route.Tasks.Counters.Response((int)proxyResponse.StatusCode, time.GetElapsedTime(proxied.Began, now));
         IHeaderDictionary headers = httpContext.Response.Headers;
 
         // YARP leaves this header out.
         if (proxyResponse.Headers.NonValidated.TryGetValues(Hsts, out HeaderStringValues hsts))
             headers[Hsts] = hsts.ToString();
-        SetHeaders(httpContext.Response, route);
-        if (route.Spec.StickyCookie is { Length: > 0 } name && _cookie != _task.Cookie)
+        route.ResponseHeaders.ApplyTo(headers);
+        if (route.Spec.StickyCookie is { Length: > 0 } name && _cookie != task.Cookie)
             headers.Append(
                 "Set-Cookie",
-                $"{name}={_task.Cookie}; Path=/; HttpOnly; "
+                $"{name}={task.Cookie}; Path=/; HttpOnly; "
                     + $"SameSite=Lax{(httpContext.Request.IsHttps ? "; Secure" : "")}");
-        return copied;
-    }
-
-    public static void SetHeaders(HttpResponse response, LiveRoute route)
-    {
-        foreach ((string name, string value) in route.ResponseHeaders)
-            response.Headers[name] = value.Length == 0 ? null : value;
+        if (proxied.GetsErrorPage) return false;
+        if (proxyResponse.StatusCode == HttpStatusCode.SwitchingProtocols) return true;
+        if (!ResponseStreams.IsEventStream(httpContext.Response))
+            return await ResponseStreams.WaitForBodyAsync(proxied, proxyResponse, cancellationToken);
+        await ResponseStreams.CopyEventsAsync(proxied, proxyResponse, route.Spec.Timeout > TimeSpan.Zero ? route.Spec.Timeout : StreamTimeout);
+        return false;
     }
 
     /// <summary>Asking the wrong one of the two collections for a header throws.</summary>
@@ -179,15 +178,6 @@ internal sealed class Forwarding(
         if (request.Headers.NonValidated.Contains(name)) request.Headers.Remove(name);
         else if (request.Content?.Headers.NonValidated.Contains(name) == true) request.Content.Headers.Remove(name);
     }
-
-    /// <summary>Returns the status with which the request or its body was refused, such as 413.</summary>
-    private static int? RefusalIn(Exception? failure) => failure switch
-    {
-        null => null,
-        BadHttpRequestException refusal => refusal.StatusCode,
-        AggregateException several => several.InnerExceptions.Select(RefusalIn).Max(),
-        _ => RefusalIn(failure.InnerException),
-    };
 
     private static ForwarderRequestConfig ConfigOf(TimeSpan timeout, bool isHttp2) => new()
     {

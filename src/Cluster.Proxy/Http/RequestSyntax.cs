@@ -9,19 +9,19 @@ namespace Cluster.Proxy.Http;
 /// </summary>
 internal static class RequestSyntax
 {
-    /// <summary>Returns the status of the refusal, or null for a request that may go on.</summary>
-    public static int? Refusal(HttpRequest request, string target)
+    /// <summary>Returns the refusal, or null for a request that may go on.</summary>
+    public static (int Status, string Reason)? Refusal(HttpRequest request, string target)
     {
-        if (HttpMethods.IsTrace(request.Method)) return StatusCodes.Status405MethodNotAllowed;
-        if (IsTunnel(request)) return StatusCodes.Status405MethodNotAllowed;
-        if (!IsTarget(target)) return StatusCodes.Status400BadRequest;
+        if (HttpMethods.IsTrace(request.Method)) return (StatusCodes.Status405MethodNotAllowed, "TRACE is not forwarded");
+        if (IsTunnel(request)) return (StatusCodes.Status405MethodNotAllowed, "CONNECT is only for WebSockets");
+        if (!IsTarget(target)) return (StatusCodes.Status400BadRequest, "the URL is malformed");
         if (request.Headers.TransferEncoding is not { Count: > 0 } encoding) return null;
         if (!encoding.ToString().Equals("chunked", StringComparison.OrdinalIgnoreCase))
-            return StatusCodes.Status501NotImplemented;
+            return (StatusCodes.Status501NotImplemented, "the transfer encoding is not chunked");
 
         // Kestrel renames a length that comes together with chunks.
         return request.Headers.ContainsKey("X-Content-Length") || HttpProtocol.IsHttp10(request.Protocol)
-            ? StatusCodes.Status400BadRequest
+            ? (StatusCodes.Status400BadRequest, "chunked encoding with a content length, or in HTTP/1.0")
             : null;
     }
 

@@ -21,7 +21,8 @@ internal static class RequestTarget
         LiveRoute? route = RouteMap.Find(routes, normal, isSecure);
 
         // Servers disagree about the segment that ".." removes after "//" or "%2F".
-        bool isAmbiguous = (goesUp && routes.Length > 1) || route != RouteMap.Find(routes, decoded, isSecure)
+        bool isPathJudged = routes.Length > 1 || route?.Spec.Middlewares.Any(static step => !step.IsOptional) == true;
+        bool isAmbiguous = (goesUp && isPathJudged) || route != RouteMap.Find(routes, decoded, isSecure)
             || (route is { Spec: { Strip.IsEmpty: false } or { Prefix.Length: > 0 } }
                 && (goesUp || !path.StartsWith(route.Spec.Path, StringComparison.Ordinal)));
         if (isAmbiguous)

@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 using Cluster.Proxy.Http;
+using Cluster.Proxy.Uploads;
 
 namespace Cluster.Proxy.Routing;
 
@@ -20,13 +21,8 @@ internal sealed class Backend
 
     private static readonly TimeSpan SuspectTime = TimeSpan.FromSeconds(5);
 
-    /// <summary>
-    /// Shorter than the 5 s after which many servers close a connection, perhaps just as a request is sent.
-    /// </summary>
-    private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(4);
-
     private readonly TimeProvider _time;
-    private readonly Lazy<HttpMessageInvoker> _small, _large;
+    private readonly Lazy<HttpMessageInvoker>[] _clients;
     private int _references = 1;
     private long _failedAt;
 
@@ -34,7 +30,7 @@ internal sealed class Backend
     {
         (Id, Address, _time, Host) = (id, address, time, address.ToString());
         Cookie = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(id)), 0, 8);
-        (_small, _large) = (new(() => CreateClient(isSmall: true)), new(() => CreateClient(isSmall: false)));
+        _clients = [.. Enum.GetValues<RequestKind>().Select(kind => new Lazy<HttpMessageInvoker>(() => CreateClient(kind)))];
     }
 
     public string Id { get; }
@@ -59,8 +55,7 @@ internal sealed class Backend
     /// </summary>
     public bool IsSuspect => _failedAt is not 0 and var at && _time.GetElapsedTime(at) < SuspectTime;
 
-    /// <param name="isSmall">Whether the request sends nothing but its head, and is no long stream.</param>
-    public HttpMessageInvoker ClientFor(bool isSmall) => (isSmall ? _small : _large).Value;
+    public HttpMessageInvoker ClientFor(RequestKind kind) => _clients[(int)kind].Value;
 
     public bool TryAcquire()
     {
@@ -75,8 +70,7 @@ internal sealed class Backend
     public void Release()
     {
         if (Interlocked.Decrement(ref _references) > 0) return;
-        if (_small.IsValueCreated) _small.Value.Dispose();
-        if (_large.IsValueCreated) _large.Value.Dispose();
+        foreach (Lazy<HttpMessageInvoker> client in _clients.Where(static client => client.IsValueCreated)) client.Value.Dispose();
     }
 
     /// <param name="isSmall">
@@ -108,24 +102,25 @@ internal sealed class Backend
         }
     }
 
-    private HttpMessageInvoker CreateClient(bool isSmall) => new(new OutgoingRequestCheck(new SocketsHttpHandler
+    private HttpMessageInvoker CreateClient(RequestKind kind)
     {
-        UseProxy = false,
-        UseCookies = false,
-        AllowAutoRedirect = false,
-        ActivityHeadersPropagator = null,
-        EnableMultipleHttp2Connections = true,
-        PooledConnectionIdleTimeout = IdleTime,
-        RequestHeaderEncodingSelector = static (name, request) =>
-        {
-            RequestDelivery.OnHeaderWritten(name, request);
-            return Encoding.Latin1;
-        },
-        ResponseHeaderEncodingSelector = static (_, _) => Encoding.Latin1,
-        ConnectCallback = async (context, ct) =>
-            new NetworkStream(await ConnectAsync(context.DnsEndPoint.Port, isSmall, ct), ownsSocket: true),
+        SocketsHttpHandler handler = OutgoingHandler.Create();
+        handler.ConnectCallback = async (context, ct) =>
+            new NetworkStream(await ConnectAsync(context.DnsEndPoint.Port, kind == RequestKind.Small, ct), ownsSocket: true);
 
         // The managers vouch for the address, and no certificate names it.
-        SslOptions = { RemoteCertificateValidationCallback = static (_, _, _, _) => true },
-    }));
+        handler.SslOptions.RemoteCertificateValidationCallback = static (_, _, _, _) => true;
+        return new(new OutgoingRequestCheck(kind == RequestKind.Upload ? new EarlyResponseHandler(handler) : handler));
+    }
+}
+
+/// <summary>Each kind of request has connections of its own.</summary>
+internal enum RequestKind
+{
+    /// <summary>It sends nothing but its head, and is no long stream.</summary>
+    Small,
+
+    /// <summary>It sends a body over HTTP/1.1.</summary>
+    Upload,
+    Stream,
 }

@@ -1,7 +1,3 @@
-using System.Text.RegularExpressions;
-using Cluster.Api.Codec;
-using Cluster.Proxy.Http;
-
 namespace Cluster.Proxy.Routing;
 
 /// <summary>All routes of the proxy, arranged for finding the one of a request. Immutable.</summary>
@@ -108,43 +104,4 @@ internal sealed class RouteMap
     private static int RankOf(RouteSpec route) => route.Priority > 0 ? route.Priority
         : route.Host.StartsWith('*') ? 0
         : $"Host(`{route.Host}`)".Length + (route.Path.Length == 0 ? 0 : $" && PathPrefix(`{route.Path}`)".Length);
-}
-
-/// <summary>A route with its options in the form in which requests use them, and with its service's tasks.</summary>
-internal sealed class LiveRoute(RouteSpec spec, TaskPool tasks)
-{
-    private readonly IPNetwork[] _allowed = SubnetsOf(spec.Allow), _denied = SubnetsOf(spec.Deny);
-
-    public RouteSpec Spec => spec;
-
-    public TaskPool Tasks => tasks;
-
-    public BasicAuthentication? Authentication { get; } = spec.Users.IsEmpty ? null : new(spec.Users);
-
-    public Regex? RedirectFrom { get; } =
-        spec.RedirectFrom.Length == 0 ? null : RouteValidator.Compile(spec.RedirectFrom);
-
-    public (string Name, string Value)[] RequestHeaders { get; } = HeadersOf(spec.RequestHeaders);
-
-    public (string Name, string Value)[] ResponseHeaders { get; } = HeadersOf(spec.ResponseHeaders);
-
-    public bool Admits(IPAddress client) =>
-        !spec.IsClosed && (_allowed.Length == 0 || Contains(_allowed, client)) && !Contains(_denied, client);
-
-    private static bool Contains(IPNetwork[] subnets, IPAddress client)
-    {
-        foreach (IPNetwork subnet in subnets)
-        {
-            if (subnet.Contains(client)) return true;
-        }
-
-        return false;
-    }
-
-    private static IPNetwork[] SubnetsOf(IEnumerable<string> texts) =>
-        [.. texts.Select(static text =>
-            RouteValidator.ParseSubnet(text) ?? throw new CodecException("allow", $"'{text}' is not a subnet"))];
-
-    private static (string, string)[] HeadersOf(IEnumerable<string> lines) =>
-        [.. lines.Select(static line => line.Split(':', 2)).Select(static parts => (parts[0], parts[1].Trim()))];
 }

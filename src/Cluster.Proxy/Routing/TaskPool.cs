@@ -23,6 +23,9 @@ internal sealed class TaskPool(string service, TimeProvider time)
 
     public int Count => _tasks.Length;
 
+    /// <summary>Grows when a task leaves, whose cached responses may be those of a replaced version.</summary>
+    public int Generation { get; private set; }
+
     public AnsweredTargets Answered { get; } = new();
 
     public IEnumerable<V1.ProxyCounters> ReadCounters() =>
@@ -51,7 +54,11 @@ internal sealed class TaskPool(string service, TimeProvider time)
         // The split comes first, so that a new canary never gets an equal share.
         _split = CanarySplit.Of(after, canaries ?? [], canaryShare);
         _tasks = after;
-        foreach (Backend gone in before.Except(_tasks)) gone.Release();
+        foreach (Backend gone in before.Except(_tasks))
+        {
+            Generation++;
+            gone.Release();
+        }
     }
 
     /// <summary>Returns a task, which the caller must release; null if there is none.</summary>

@@ -76,7 +76,8 @@ internal sealed class TaskProbe(Backend task, TimeProvider time)
         try
         {
             using HttpRequestMessage request = CreateRequest(route);
-            using HttpResponseMessage response = await task.ClientFor(isSmall: true).SendAsync(request, timeout.Token);
+            using HttpResponseMessage response = await task.ClientFor(RequestKind.Small)
+                .SendAsync(request, timeout.Token);
             return (int)response.StatusCode;
         }
         catch (Exception e) when (e is BadHttpRequestException or FormatException)
@@ -93,7 +94,8 @@ internal sealed class TaskProbe(Backend task, TimeProvider time)
     private HttpRequestMessage CreateRequest(LiveRoute route)
     {
         RouteSpec spec = route.Spec;
-        string target = RequestTarget.Rewrite(spec, spec.Path.Length > 0 ? spec.Path : "/", out string? stripped);
+        string path = Middlewares.PathRewriteStep.ApplyAll(spec, spec.Path.Length > 0 ? spec.Path : "/");
+        string target = RequestTarget.Rewrite(spec, path, out string? stripped);
         string scheme = spec.Scheme == RouteScheme.Https ? "https" : "http";
         Dictionary<string, string?> headers = new(StringComparer.OrdinalIgnoreCase)
         {
@@ -104,7 +106,7 @@ internal sealed class TaskProbe(Backend task, TimeProvider time)
             ["X-Forwarded-Proto"] = spec.Tls == RouteTls.Off ? "http" : "https",
             ["X-Forwarded-Prefix"] = stripped,
         };
-        foreach ((string name, string value) in route.RequestHeaders)
+        foreach ((string name, string value) in route.RequestHeaders.Items)
         {
             headers[name] = value;
         }

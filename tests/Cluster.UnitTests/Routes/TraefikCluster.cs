@@ -13,6 +13,8 @@ internal sealed class TraefikCluster
     public const string Sso = "http.middlewares.sso.forwardauth.address=http://sso";
     public const string ToHttps = "http.middlewares.up.redirectscheme.scheme=https";
 
+    private static readonly Cluster.Proxy.Middlewares.StepFactory Steps = new();
+
     private readonly Dictionary<LiveRoute, string> _owners = [];
     private readonly RouteMap _map;
 
@@ -24,7 +26,7 @@ internal sealed class TraefikCluster
             TaskPool tasks = new(service.Name, TimeProvider.System);
             foreach (RouteSpec route in service.Routes)
             {
-                _owners[new(route, tasks)] = service.Name;
+                _owners[new(route, tasks, Steps)] = service.Name;
             }
         }
 

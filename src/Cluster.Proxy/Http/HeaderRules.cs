@@ -1,0 +1,19 @@
+using Microsoft.AspNetCore.Http;
+
+namespace Cluster.Proxy.Http;
+
+/// <summary>The headers that a route sets or removes.</summary>
+/// <param name="lines">Each is <c>Name:value</c>. An empty value removes the header.</param>
+internal sealed class HeaderRules(IEnumerable<string> lines)
+{
+    public (string Name, string Value)[] Items { get; } =
+    [.. lines.Select(static line => line.Split(':', 2)).Select(static parts => (parts[0], parts[1].Trim()))];
+
+    public void ApplyTo(IHeaderDictionary headers)
+    {
+        foreach ((string name, string value) in Items)
+        {
+            headers[name] = value.Length == 0 ? null : value;
+        }
+    }
+}

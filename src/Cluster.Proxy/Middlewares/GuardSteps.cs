@@ -1,0 +1,77 @@
+using Cluster.Model.Routes.Middlewares;
+using Cluster.Proxy.Http;
+using Cluster.Proxy.Routing;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+
+namespace Cluster.Proxy.Middlewares;
+
+/// <summary>The steps that refuse a request for its address, its password or its size.</summary>
+internal static class GuardSteps
+{
+    private const string NotAllowed = "the client's address is not allowed";
+    private const string Closed = "the route is closed: 'cluster route ls' says why";
+
+    public static RequestStep Admit(RequestStep next) =>
+        request =>
+        {
+            LiveRoute route = request.Route!;
+            if (route.Admits(request.Client))
+            {
+                return next(request);
+            }
+
+            return request.RespondAsync(StatusCodes.Status403Forbidden, route.Spec.IsClosed ? Closed : NotAllowed);
+        };
+
+    public static RequestStep Allow(AllowList options, RequestStep next)
+    {
+        Subnets allowed = new(options.Subnets);
+        return request =>
+            allowed.Contains(request.Client)
+                ? next(request)
+                : request.RespondAsync(StatusCodes.Status403Forbidden, NotAllowed);
+    }
+
+    public static RequestStep Authenticate(BasicAuth options, RequestStep next)
+    {
+        BasicAuthentication users = new(options.Users);
+        IdentityHeaders identity = new([options.UserHeader], pattern: "");
+        return async request =>
+        {
+            IHeaderDictionary headers = request.Http.Request.Headers;
+            string login = headers.Authorization.ToString();
+            if (!await users.AcceptsAsync(login, request.Http.RequestAborted))
+            {
+                request.Http.Response.Headers.WWWAuthenticate = "Basic realm=\"Restricted\", charset=\"UTF-8\"";
+                string reason = login.Length == 0 ? "basic auth: no password" : "basic auth: wrong user or password";
+                await request.RespondAsync(StatusCodes.Status401Unauthorized, reason);
+                return;
+            }
+
+            if (options.UserHeader.Length > 0)
+            {
+                identity.RemoveFrom(headers);
+                headers[options.UserHeader] = BasicAuthentication.UserOf(login);
+            }
+
+            await next(request);
+        };
+    }
+
+    public static RequestStep LimitBody(long maxBytes, RequestStep next) =>
+        request =>
+        {
+            if (request.Http.Request.ContentLength > maxBytes)
+            {
+                return request.RespondAsync(StatusCodes.Status413PayloadTooLarge, "the body is larger than max-body");
+            }
+
+            if (request.Http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit)
+            {
+                limit.MaxRequestBodySize = maxBytes;
+            }
+
+            return next(request);
+        };
+}

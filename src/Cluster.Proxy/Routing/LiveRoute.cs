@@ -1,0 +1,28 @@
+using Cluster.Proxy.Http;
+using Cluster.Proxy.Middlewares;
+
+namespace Cluster.Proxy.Routing;
+
+/// <summary>A route with its options in the form in which requests use them, and with its service's tasks.</summary>
+internal sealed class LiveRoute(RouteSpec spec, TaskPool tasks, StepFactory steps)
+{
+    private readonly Subnets _allowed = new(spec.Allow);
+    private readonly Subnets _denied = new(spec.Deny);
+
+    public RouteSpec Spec => spec;
+
+    public TaskPool Tasks => tasks;
+
+    /// <summary>The first step of each request.</summary>
+    public RequestStep Steps { get; } = steps.Create(spec);
+
+    public HeaderRules RequestHeaders { get; } = new(spec.RequestHeaders);
+
+    public HeaderRules ResponseHeaders { get; } = new(spec.ResponseHeaders);
+
+    public bool Admits(IPAddress client)
+    {
+        bool isAllowed = _allowed.IsEmpty || _allowed.Contains(client);
+        return isAllowed && !spec.IsClosed && !_denied.Contains(client);
+    }
+}

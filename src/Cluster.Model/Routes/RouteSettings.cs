@@ -19,6 +19,12 @@ public sealed record RouteSettings
 
     public bool ReadsTraefikLabels { get; init; }
 
+    /// <summary>
+    /// Whether labels get the extended translation, which serves sites that the basic one closes. An upgrade must not
+    /// expose those, so it is set only when an administrator turns labels on. From feature level 3 on.
+    /// </summary>
+    public bool IsTraefikExtended { get; init; }
+
     /// <summary>The host name of the dashboard's route; empty if it has none. From feature level 3 on.</summary>
     public string DashboardHost { get; init; } = "";
 

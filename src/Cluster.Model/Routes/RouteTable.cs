@@ -47,9 +47,12 @@ public sealed record RouteTable(ValueList<ServiceRoutes> Services, ValueList<Rou
 
     /// <param name="services">In order of precedence: of two conflicting routes the later one is left out.</param>
     /// <param name="readsLabels">Whether Traefik's labels count.</param>
-    public static RouteTable Of(IReadOnlyList<(ServiceId Id, ServiceSpec Spec)> services, bool readsLabels)
+    /// <param name="isExtended">See <see cref="RouteSettings.IsTraefikExtended"/>.</param>
+    /// <param name="files">The configs of Traefik services.</param>
+    public static RouteTable Of(
+        IReadOnlyList<(ServiceId Id, ServiceSpec Spec)> services, bool readsLabels, bool isExtended = false, TraefikFileLookup? files = null)
     {
-        TraefikRoutes? traefik = readsLabels ? new([.. services.Select(static service => service.Spec)]) : null;
+        TraefikRoutes? traefik = readsLabels ? new([.. services.Select(static service => service.Spec)], isExtended) : null;
         List<ServiceRoutes> routed = [];
         List<RouteNote> notes = [];
         Dictionary<string, List<(RouteSpec Route, string Service)>> taken = new(StringComparer.Ordinal);

@@ -19,8 +19,14 @@ internal sealed class TraefikCluster
     private readonly RouteMap _map;
 
     public TraefikCluster(params ServiceSpec[] services)
+        : this(isExtended: false, services) { }
+
+    public TraefikCluster(bool isExtended, params ServiceSpec[] services)
+        : this(RouteTable.Of([.. services.Select(static spec => (default(ServiceId), spec))], true, isExtended)) { }
+
+    public TraefikCluster(RouteTable table)
     {
-        Table = RouteTable.Of([.. services.Select(static spec => (default(ServiceId), spec))], readsLabels: true);
+        Table = table;
         foreach (ServiceRoutes service in Table.Services)
         {
             TaskPool tasks = new(service.Name, TimeProvider.System);

@@ -141,4 +141,4 @@ internal sealed class TraefikArguments
 }
 
 /// <summary>One flag or variable of Traefik, with a key in dotted form.</summary>
-internal sealed record TraefikSetting(string Key, string Value);
+public sealed record TraefikSetting(string Key, string Value);

@@ -6,7 +6,7 @@ namespace Cluster.Model.Routes.Traefik;
 /// Applies Traefik's middlewares to a route. Anything that is not understood is an error, which closes the route,
 /// unless it is known to keep nobody out.
 /// </summary>
-internal sealed class TraefikMiddlewares
+internal sealed class TraefikMiddlewares(bool isExtended)
 {
     /// <summary>Chains may contain each other, so one router has a budget.</summary>
     private const int MaxSteps = 64;
@@ -33,6 +33,19 @@ internal sealed class TraefikMiddlewares
     /// <summary>Null for a name that services define in different ways.</summary>
     private readonly Dictionary<string, TraefikObject?> _known = new(StringComparer.Ordinal);
 
+    /// <inheritdoc cref="RouteSettings.IsTraefikExtended"/>
+    public bool IsExtended => isExtended;
+
+    /// <summary>The name of the Traefik service; empty if the cluster has none.</summary>
+    public string Caller { get; init; } = "";
+
+    /// <summary>Finds a Traefik service by its name. The address has a scheme, a host and a port, and no path.</summary>
+    public Func<string, Middlewares.Upstream?> FindService { get; init; } = static _ => null;
+
+    /// <summary>Returns the lines of the htpasswd file at a path in Traefik's container.</summary>
+    public Func<string, Result<ValueList<string>>> ReadUsers { get; init; } =
+        static path => ClusterError.Invalid($"no Traefik service has the file {path}");
+
     /// <summary>Adds the middlewares of labels that Traefik accepts.</summary>
     public void Define(TraefikSource source)
     {
@@ -40,7 +53,8 @@ internal sealed class TraefikMiddlewares
         foreach (TraefikObject middleware in source.Labels["http.middlewares"].Values) Define(middleware);
     }
 
-    private void Define(TraefikObject middleware) => _known[middleware.Name] =
+    /// <summary>Adds one middleware. The name of one from the file provider ends in <c>@file</c>.</summary>
+    public void Define(TraefikObject middleware) => _known[middleware.Name] =
         !_known.TryGetValue(middleware.Name, out TraefikObject? other)
             || other?.Values.SequenceEqual(middleware.Values) == true
             ? middleware

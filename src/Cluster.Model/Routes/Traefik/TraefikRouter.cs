@@ -45,6 +45,8 @@ internal sealed class TraefikRouter
     /// <summary>Another service whose router has the same name and differs. Traefik drops both.</summary>
     public string? Namesake { get; init; }
 
+    private bool IsExtended => _middlewares.IsExtended;
+
     private bool HasRule => !string.IsNullOrWhiteSpace(_router["rule"]);
 
     private bool IsNoop => _router["service"] == "noop@internal";

@@ -14,9 +14,11 @@ internal sealed class TraefikRoutes
     private readonly TraefikPatterns _patterns = new();
     private readonly TraefikInstance[] _instances;
     private readonly LabelRouteResolver _resolver;
+    private readonly bool _isExtended;
 
-    public TraefikRoutes(IReadOnlyList<ServiceSpec> services)
+    public TraefikRoutes(IReadOnlyList<ServiceSpec> services, bool isExtended)
     {
+        _isExtended = isExtended;
         ServiceSpec[] labelled = [.. services.Where(TraefikLabels.AreOn)];
         foreach (ServiceSpec service in labelled) _services[service] = ([], []);
         _instances = TraefikInstance.FindAll(services);
@@ -38,7 +40,7 @@ internal sealed class TraefikRoutes
     /// <summary>Reads the routers behind one Traefik. They can use the middlewares of every service that it sees.</summary>
     private void ReadBehind(TraefikInstance traefik, ServiceSpec[] services)
     {
-        TraefikMiddlewares middlewares = new();
+        TraefikMiddlewares middlewares = new(_isExtended) { Caller = traefik.Name };
         List<TraefikSource> sources = [];
         foreach (ServiceSpec service in services)
         {

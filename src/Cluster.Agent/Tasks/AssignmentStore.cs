@@ -71,7 +71,7 @@ internal sealed class AssignmentStore
             NodeAddress = _items.GetValueOrDefault(AssignmentKey.Of(self))?.Content is NodeEndpoint node ? node.Address : default,
             Nodes = All<NodeEndpoint>(contents),
             Attachments = All<ContainerAttachment>(contents),
-            Routes = All<ServiceRoutes>(contents),
+            Routes = [.. All<ServiceRoutes>(contents).Select(one => one.Proxy is { } proxy ? one with { Proxy = proxy.For(self) } : one)],
         };
     }
 

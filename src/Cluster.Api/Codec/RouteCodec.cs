@@ -86,11 +86,17 @@ public static class RouteCodec
         Routes = { model.Routes.Select(ToServedProto) },
         UpstreamPorts = { model.UpstreamPorts },
         Wakes = model.Wakes,
+        Proxy = model.Proxy?.ToProto(),
     };
 
     public static ServiceRoutes ToModel(this V1.RoutesOfService proto) => new(
         FieldReader.RequiredId<ServiceId>(proto.ServiceId, "service_id"), proto.Name,
-        FieldReader.List(proto.Routes, "routes", ToModel)) { Wakes = proto.Wakes, UpstreamPorts = [.. proto.UpstreamPorts] };
+        FieldReader.List(proto.Routes, "routes", ToModel))
+    {
+        Wakes = proto.Wakes,
+        UpstreamPorts = [.. proto.UpstreamPorts],
+        Proxy = proto.Proxy?.ToModel(),
+    };
 
     /// <summary>Leaves out the keys.</summary>
     public static V1.RouteConfig ToPublicProto(this RouteSettings model)
@@ -107,6 +113,7 @@ public static class RouteCodec
 
         // An empty optional field would be stored, and feature level 2 does not have this one.
         if (model.DashboardHost.Length > 0) proto.DashboardHost = model.DashboardHost;
+        model.Proxy.WriteTo(proto);
         return proto;
     }
 
@@ -119,6 +126,7 @@ public static class RouteCodec
         Challenge = proto.HasChallenge ? (AcmeChallenge)proto.Challenge : model.Challenge,
         ReadsTraefikLabels = proto.HasTraefikLabels ? proto.TraefikLabels : model.ReadsTraefikLabels,
         DashboardHost = proto.HasDashboardHost ? proto.DashboardHost : model.DashboardHost,
+        Proxy = model.Proxy.With(proto),
     };
 
     internal static Storage.Sites? ToStorageProto(this RouteSettings model) => model == RouteSettings.Default

@@ -32,6 +32,8 @@ public static class RouteCommands
         if (settings == cluster.Routes) return settings;
         if (cluster.FeatureLevel < FeatureLevels.Second) return TooOld;
         if (Validate(settings) is { } problem) return ClusterError.Invalid(problem);
+        if (settings.Proxy != cluster.Routes.Proxy && cluster.FeatureLevel < FeatureLevels.Third)
+            return FeatureLevels.TooLow("the proxies' settings cannot be changed");
         bool hasNewDashboardHost = settings.DashboardHost.Length > 0 && settings.DashboardHost != cluster.Routes.DashboardHost;
         if (hasNewDashboardHost && Login.DashboardRouteChecks.Check(transaction, settings.DashboardHost) is { } unfit) return unfit;
         if (settings.ReadsTraefikLabels && !cluster.Routes.ReadsTraefikLabels)

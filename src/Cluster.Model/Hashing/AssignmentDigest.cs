@@ -197,6 +197,7 @@ public static class AssignmentDigest
         }
 
         foreach (int port in service.UpstreamPorts) hash.Add((long)port);
+        service.Proxy?.AddTo(hash);
         return Finish(hash);
     }
 

@@ -28,6 +28,8 @@ public sealed record RouteSettings
     /// <summary>The host name of the dashboard's route; empty if it has none. From feature level 3 on.</summary>
     public string DashboardHost { get; init; } = "";
 
+    public ProxySettings Proxy { get; init; } = ProxySettings.Default;
+
     /// <summary>
     /// The cluster's root for sites, in PEM. It is not the root of the nodes: every node gets the keys of all sites,
     /// and must not be able to pass for a manager with one of them.

@@ -12,6 +12,9 @@ public sealed record ServiceRoutes(ServiceId Id, string Name, ValueList<RouteSpe
     /// <summary>The ports to which middlewares send requests. A service with such a port need not have routes.</summary>
     public ValueList<int> UpstreamPorts { get; init; } = [];
 
+    /// <summary>Set only in the service of <see cref="ProxyAssignment.AsServices"/>.</summary>
+    public ProxyAssignment? Proxy { get; init; }
+
     /// <summary>The ports of the tasks that the proxies connect to.</summary>
     public IEnumerable<int> Ports => Routes.Where(RouteProtection.ReachesTasks).Select(static route => route.Port).Union(UpstreamPorts);
 }
@@ -37,6 +40,9 @@ public sealed record RouteNote(string Service, string Text);
 /// </summary>
 public sealed record RouteTable(ValueList<ServiceRoutes> Services, ValueList<RouteNote> Notes)
 {
+    /// <summary>The peers that Traefik's entry points trust, at most one entry for each port.</summary>
+    public ValueList<Edge.EntryPointTrust> EntryPoints { get; init; } = [];
+
     /// <summary>Whether a service can have routes, which is cheaper to find out than the routes.</summary>
     public static bool MayHaveRoutes(ServiceSpec spec, bool readsLabels) =>
         !spec.Routes.IsEmpty || (readsLabels && TraefikLabels.AreOn(spec));

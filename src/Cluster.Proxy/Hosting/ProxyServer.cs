@@ -37,6 +37,7 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
     private Dictionary<string, string> _contents = [];
     private volatile RouteMap _map = RouteMap.Empty;
     private volatile SiteSecrets _secrets = SiteSecrets.Empty;
+    private volatile ProxyAssignment _assigned = ProxyAssignment.Default;
 
     public bool HasRoutes => _map.Routes.Count > 0;
 
@@ -50,6 +51,7 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
     public async Task<V1.ProxyStatus> HandleAsync(V1.ProxyRequest request)
     {
         RouteMap map = request.Routes is { } routes ? MapOf(routes) : _map;
+        _assigned = request.Routes is null ? _assigned : AssignmentOf(request.Routes);
         if (request.Secrets is { } secrets)
             _contents = secrets.Contents.ToDictionary(
                 static file => file.Key, static file => file.Value.ToStringUtf8());
@@ -84,6 +86,9 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
         _steps.Dispose();
     }
 
+    private static ProxyAssignment AssignmentOf(V1.ProxyRoutes message) =>
+        message.Services.FirstOrDefault(static target => target.Service.Proxy is not null)?.Service.Proxy.ToModel() ?? ProxyAssignment.Default;
+
     /// <summary>Returns the present map if only tasks have changed.</summary>
     private RouteMap MapOf(V1.ProxyRoutes message)
     {
@@ -91,7 +96,7 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
         foreach (LiveRoute route in _map.Routes) known[(route.Tasks, route.Spec)] = route;
         Dictionary<string, TaskPool> pools = [];
         List<LiveRoute> routes = [];
-        foreach (V1.ProxyTarget target in message.Services)
+        foreach (V1.ProxyTarget target in message.Services.Where(static target => target.Service.Proxy is null))
         {
             ServiceRoutes service = target.Service.ToModel();
             TaskPool pool = pools[service.Name] = _pools.GetValueOrDefault(service.Name) ?? new(service.Name, time);

@@ -59,6 +59,9 @@ public abstract class RunningProxy : IAsyncLifetime
     /// <summary>The dashboard's host in the next routes, or empty.</summary>
     protected string DashboardHost { get; set; } = "";
 
+    /// <summary>The settings that are sent with the next routes.</summary>
+    protected ProxyAssignment Assigned { get; set; } = ProxyAssignment.Default;
+
     protected TaskCompletionSource RequestWaits { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public async Task InitializeAsync()
@@ -118,7 +121,8 @@ public abstract class RunningProxy : IAsyncLifetime
             new(new ServiceId(1), "web", [.. specs]) { Wakes = Wakes },
             [.. tasks.Select(static task => (new TaskId((uint)task), NetworkAddress.Parse($"127.0.0.{task}")))]);
         IEnumerable<RoutedService> dashboard =
-            Cluster.Model.Login.DashboardRoute.WithDashboard(new([], []), DashboardHost).Services.Select(static own => new RoutedService(own, []));
+            Cluster.Model.Login.DashboardRoute.WithDashboard(new([], []), DashboardHost).Services.Concat(Assigned.AsServices())
+                .Select(static own => new RoutedService(own, []));
         return await _proxy.HandleAsync(new() { Routes = ProxySupervisor.Encode([service, .. dashboard]), Secrets = secrets });
     }
 

@@ -17,6 +17,7 @@ internal static class RouteItems
             || (RouteCommands.ChangesSpec(change) && present.Items.Any(CallsServers)),
         ClusterRecord cluster => cluster.Routes.ReadsTraefikLabels || cluster.Routes.DashboardHost.Length > 0 || !present.Items.IsEmpty,
         SecretRecord => !present.Items.IsEmpty,
+        NodeRecord => !present.Items.IsEmpty && IsDrained(change.Before) != IsDrained(change.After),
         _ => false,
     };
 
@@ -32,8 +33,18 @@ internal static class RouteItems
         IEnumerable<AssignmentItem> pages = table.Services.SelectMany(static service => service.Routes)
             .SelectMany(UpstreamResolver.PageConfigs).Distinct(StringComparer.Ordinal)
             .Select(name => view.FindSecretByName(SecretKind.Config, name)).OfType<SecretRecord>().Select(Of);
-        return new([.. table.Services.Select(Of).Concat(secrets).Concat(pages).OrderBy(static item => item.Key)]);
+        IEnumerable<ServiceRoutes> services = table.Services.Concat(ProxyAssignmentOf(view, table).AsServices());
+        return new([.. services.Select(Of).Concat(secrets).Concat(pages).OrderBy(static item => item.Key)]);
     }
+
+    private static ProxyAssignment ProxyAssignmentOf(StoreView view, RouteTable table)
+    {
+        ProxySettings settings = RouteCommands.SettingsOf(view).Proxy;
+        IEnumerable<NodeRecord> drained = settings.HealthPort > 0 ? view.Nodes.Where(IsDrained) : [];
+        return new(settings) { EntryPoints = table.EntryPoints, DrainedNodes = [.. drained.Select(static node => node.Id).Order()] };
+    }
+
+    private static bool IsDrained(object? row) => row is NodeRecord { Spec.Availability: NodeAvailability.Drain };
 
     private static bool CallsServers(AssignmentItem item) => item.Content is ServiceRoutes service && service.CallsServers();
 

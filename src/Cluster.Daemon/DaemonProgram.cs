@@ -109,7 +109,7 @@ internal static partial class DaemonProgram
             loggers.CreateLogger<NetworkDriver>());
         ProxySupervisor proxy = new(
             Path.Combine(options.RunDirectory, "proxy"), Environment.ProcessPath!, time,
-            loggers.CreateLogger<ProxySupervisor>());
+            loggers.CreateLogger<ProxySupervisor>()) { AccessLogDirectory = Path.Combine(options.StateDirectory, "agent", "route-logs") };
         network.Proxy = proxy;
         HeapTrimmer heap = new(time);
         using StandaloneContainers containers = new(new StandaloneOptions

@@ -15,6 +15,11 @@ public static class ProxySettingsCodec
         {
             proto.HealthPort = model.HealthPort;
         }
+
+        if (model.AccessLog != AccessLogMode.On)
+        {
+            proto.AccessLog = (V1.RouteLogMode)model.AccessLog;
+        }
     }
 
     /// <summary>Returns the settings with those that the message contains.</summary>
@@ -24,6 +29,7 @@ public static class ProxySettingsCodec
             TrustedProxies = proto.TrustedProxies is { } trusted ? [.. trusted.Subnets] : model.TrustedProxies,
             ProxyProtocolPeers = proto.ProxyProtocolPeers is { } peers ? [.. peers.Subnets] : model.ProxyProtocolPeers,
             HealthPort = proto.HasHealthPort ? proto.HealthPort : model.HealthPort,
+            AccessLog = proto.HasAccessLog ? (AccessLogMode)proto.AccessLog : model.AccessLog,
         };
 
     public static V1.AssignedProxyConfig ToProto(this ProxyAssignment model)

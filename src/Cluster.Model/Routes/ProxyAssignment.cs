@@ -30,6 +30,7 @@ public sealed record ProxyAssignment(ProxySettings Settings)
         hash.Add(string.Join(',', Settings.TrustedProxies));
         hash.Add(string.Join(',', Settings.ProxyProtocolPeers));
         hash.Add((long)Settings.HealthPort);
+        hash.Add((long)Settings.AccessLog);
         hash.Add(string.Join(',', DrainedNodes));
         foreach (EntryPointTrust entryPoint in EntryPoints)
         {

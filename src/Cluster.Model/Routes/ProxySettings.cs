@@ -5,6 +5,8 @@ public sealed record ProxySettings
 {
     public static readonly ProxySettings Default = new();
 
+    public AccessLogMode AccessLog { get; init; }
+
     /// <summary>The addresses and subnets whose X-Forwarded-* headers count.</summary>
     public ValueList<string> TrustedProxies { get; init; } = [];
 

@@ -5,6 +5,7 @@ using System.Text;
 using Cluster.Api.Codec;
 using Cluster.Proxy.Http;
 using Cluster.Proxy.Middlewares;
+using Cluster.Proxy.RouteLogs;
 using Cluster.Proxy.Routing;
 using Cluster.Proxy.Tls;
 using Cluster.Rpc.Server.Listening;
@@ -31,6 +32,7 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
     private static readonly TimeSpan DrainTime = TimeSpan.FromSeconds(30), HandshakeTimeout = TimeSpan.FromSeconds(10);
 
     private readonly Dictionary<int, WebApplication> _servers = [];
+    private readonly AccessLog _accessLog = new(time);
     private readonly List<Task> _closing = [];
     private readonly StepFactory _steps = new();
     private Dictionary<string, TaskPool> _pools = [];
@@ -57,11 +59,13 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
                 static file => file.Key, static file => file.Value.ToStringUtf8());
         if (request.Secrets is not null || map != _map) _secrets = _secrets.Next(map, _contents, time);
         _steps.Upstreams.Use(_pools, request.Secrets);
+        _accessLog.Configure(_assigned.Settings.AccessLog, request.AccessLogDirectory);
         _map = map;
         V1.ProxyStatus status = new()
         {
             Problems = { _secrets.Problems, await ListenAsync() },
             Challenge = _secrets.Challenge?.Token ?? "",
+            AccessLogError = _accessLog.Error,
             Counters = { request.ReadCounters ? _pools.Values.SelectMany(static pool => pool.ReadCounters()) : [] },
         };
 
@@ -84,6 +88,7 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
         await Task.WhenAll([.. _closing, .. _servers.Values.Select(CloseAsync)]);
         foreach (TaskPool pool in _pools.Values) pool.Update(new Dictionary<string, string>());
         _steps.Dispose();
+        await _accessLog.DisposeAsync();
     }
 
     private static ProxyAssignment AssignmentOf(V1.ProxyRoutes message) =>
@@ -100,6 +105,7 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
         {
             ServiceRoutes service = target.Service.ToModel();
             TaskPool pool = pools[service.Name] = _pools.GetValueOrDefault(service.Name) ?? new(service.Name, time);
+            pool.ServiceId = target.Service.ServiceId;
             pool.Waiting.Update(service.Wakes ? RequestWaits : null, target.Tasks.Count > 0);
             pool.Update(target.Tasks, target.Canaries, target.CanaryShare);
             routes.AddRange(
@@ -152,6 +158,7 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
         Socket socket = Bind(endpoint);
         WebApplicationBuilder builder = EmbeddedServer.CreateBuilder(DrainTime, keepsBuffers: true);
         builder.Services.AddHttpForwarder();
+        builder.Services.AddSingleton<System.Diagnostics.DiagnosticSource>(new KestrelRefusals(_accessLog));
         builder.WebHost.UseSockets(sockets =>
         {
             // A request never blocks, so it can run on the thread that has read it. That saves two thread switches.
@@ -165,7 +172,7 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
         });
         WebApplication server = builder.Build();
         server.Run(new RequestHandler(
-            () => _map, () => _secrets, server.Services.GetRequiredService<IHttpForwarder>(), time).HandleAsync);
+            () => _map, () => _secrets, server.Services.GetRequiredService<IHttpForwarder>(), time) { Log = _accessLog }.HandleAsync);
         await server.StartAsync(CancellationToken.None);
         return server;
     }
@@ -218,7 +225,7 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
         else if (port != RouteSpec.HttpPort)
         {
             listen.Run(connection => _map.Routes.FirstOrDefault(route => route.Spec.TcpPort == port) is { } route
-                ? StreamForwarder.RunAsync(connection, route)
+                ? StreamForwarder.RunAsync(connection, route, new(_accessLog, connection, "tcp", $"tcp:{port}") { Route = route })
                 : Task.CompletedTask);
         }
     }
@@ -235,9 +242,10 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
             .MinBy(static route =>
                 route.Spec.Host is ['*', .. var rest] ? -rest.Length : int.MinValue) is { Spec.IsStream: true } passed)
         {
+            LoggedConnection logged = new(_accessLog, connection, "tls", hello.Name) { Route = passed };
             await (passed.Tasks.IsDashboard
-                ? Login.DashboardForwarder.RunAsync(connection, DashboardSocket)
-                : StreamForwarder.RunAsync(connection, passed));
+                ? Login.DashboardForwarder.RunAsync(connection, DashboardSocket, logged)
+                : StreamForwarder.RunAsync(connection, passed, logged));
             return;
         }
 
@@ -262,8 +270,17 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
         return new(new SslServerAuthenticationOptions
         {
             ServerCertificateContext = _secrets.For(_map.Of(name))
-                ?? throw new AuthenticationException("no route has a certificate for this name"),
+                ?? throw RefuseHandshake(context.Connection, name),
             EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
         });
+    }
+
+    private AuthenticationException RefuseHandshake(ConnectionContext connection, string name)
+    {
+        LiveRoute? route = _map.Of(name).FirstOrDefault(static route => route.Spec.EndsTls);
+        LoggedConnection logged = new(_accessLog, connection, "tls", name) { Route = route };
+        if (route is null) logged.Refuse("TLS handshake refused: no route serves this name over HTTPS");
+        else logged.Fail("TLS handshake refused: this node has no certificate for the name");
+        return new("no route has a certificate for this name");
     }
 }

@@ -43,6 +43,8 @@ public sealed partial class ProxySupervisor(string directory, string program, Ti
 
     public V1.ProxyStatus Status => _status;
 
+    public string AccessLogDirectory { get; init; } = Path.Combine(directory, "route-logs");
+
     public void UseRoutes(ValueList<RoutedService> services)
     {
         if (_routes is { } present && present.SequenceEqual(services)) return;
@@ -154,6 +156,7 @@ public sealed partial class ProxySupervisor(string directory, string program, Ti
         TaskCompletionSource<V1.ProxyStatus>? counters = Interlocked.Exchange(ref _counters, null);
         V1.ProxyRequest request =
             new() { ReadCounters = counters is not null, Routes = routes == _sentRoutes ? null : Encode(routes) };
+        request.AccessLogDirectory = Path.GetFullPath(AccessLogDirectory);
         request.ProbeTaskIds.Add(Interlocked.Exchange(ref _toProbe, null) ?? []);
         if (secrets is not null && secrets != _sentSecrets)
         {

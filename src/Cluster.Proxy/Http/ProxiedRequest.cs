@@ -41,6 +41,9 @@ internal sealed class ProxiedRequest(HttpContext http, IHttpForwarder forwarder,
     /// <summary>For the access log: why the proxy has made the response itself, or has ended it early.</summary>
     public string? Reason { get; set; }
 
+    /// <summary>False keeps the request out of the access log.</summary>
+    public bool IsLogged { get; set; } = true;
+
     /// <summary>The error pages of the steps that the request is inside of.</summary>
     public ImmutableStack<ErrorPage> ErrorPages { get; set; } = [];
 

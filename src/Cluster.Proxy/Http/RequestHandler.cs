@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Cluster.Proxy.RouteLogs;
 using Cluster.Proxy.Routing;
 using Cluster.Proxy.Tls;
 using Microsoft.AspNetCore.Http;
@@ -12,9 +13,12 @@ internal sealed class RequestHandler(
 {
     private const string ChallengePath = "/.well-known/acme-challenge/";
 
+    public required AccessLog Log { private get; init; }
+
     public async Task HandleAsync(HttpContext context)
     {
         ProxiedRequest request = new(context, forwarder, time);
+        LoggedRequest? logged = Log.IsOn ? new(request) : null;
         try
         {
             await RouteAsync(request);
@@ -26,6 +30,18 @@ internal sealed class RequestHandler(
         catch (OperationCanceledException) when (context.RequestAborted.IsCancellationRequested)
         {
             request.Reason = ForwardingFailure.ClientLeft;
+        }
+        catch (Exception e)
+        {
+            // Kestrel responds with this status, or breaks the response off. A message could quote the request.
+            BadHttpRequestException? refusal = e as BadHttpRequestException;
+            request.Reason = refusal is null ? $"internal error of the proxy: {e.GetType().Name}" : $"the request was refused: {e.Message}";
+            if (!context.Response.HasStarted) context.Response.StatusCode = refusal?.StatusCode ?? StatusCodes.Status500InternalServerError;
+            throw;
+        }
+        finally
+        {
+            logged?.End(Log);
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Cluster.Proxy.RouteLogs;
 using Cluster.Proxy.Routing;
 using Microsoft.AspNetCore.Connections;
 
@@ -10,7 +11,7 @@ namespace Cluster.Proxy.Login;
 /// </summary>
 internal static class DashboardForwarder
 {
-    public static async Task RunAsync(ConnectionContext connection, string relaySocket)
+    public static async Task RunAsync(ConnectionContext connection, string relaySocket, LoggedConnection logged)
     {
         using Socket socket = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
@@ -20,9 +21,10 @@ internal static class DashboardForwarder
         catch (Exception e) when (e is SocketException or OperationCanceledException)
         {
             // The daemon is restarting. The closed connection lets the browser try again, or try another node.
+            logged.Fail($"cannot connect to clusterd on this node: {Http.ForwardingFailure.CauseOf(e)}");
             return;
         }
 
-        await StreamForwarder.CarryAsync(connection, socket, sendsHeader: true);
+        logged.Complete(await StreamForwarder.CarryAsync(connection, socket, sendsHeader: true));
     }
 }

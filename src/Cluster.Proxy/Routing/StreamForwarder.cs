@@ -2,6 +2,7 @@ using System.IO.Pipelines;
 using System.Net.Sockets;
 using System.Text;
 using Cluster.Proxy.Http;
+using Cluster.Proxy.RouteLogs;
 using Microsoft.AspNetCore.Connections;
 
 namespace Cluster.Proxy.Routing;
@@ -11,23 +12,31 @@ internal static class StreamForwarder
 {
     private const int MaxAttempts = 3;
 
-    public static async Task RunAsync(ConnectionContext connection, LiveRoute route)
+    public static async Task RunAsync(ConnectionContext connection, LiveRoute route, LoggedConnection logged)
     {
-        if (!route.Admits(RequestHandler.Unmapped(((IPEndPoint)connection.RemoteEndPoint!).Address))) return;
+        if (!route.Admits(RequestHandler.Unmapped(((IPEndPoint)connection.RemoteEndPoint!).Address)))
+        {
+            logged.Refuse(route.Spec.IsClosed ? "the route is closed: 'cluster route ls' says why" : "the client's address is not allowed");
+            return;
+        }
+
+        string reason = "the service has no healthy task";
         route.Tasks.Counters.Connection();
         for (int attempt = 0; attempt < MaxAttempts
             && await route.Tasks.Waiting.PassAsync(route.Spec.Port, connection.ConnectionClosed)
             && route.Tasks.Acquire(null) is { } task; attempt++)
         {
+            logged.Backend = task;
             try
             {
                 using Socket socket = await task.ConnectAsync(route.Spec.Port, isSmall: false, CancellationToken.None);
                 task.Counters.Connection();
-                await CarryAsync(connection, socket, route.Spec.SendsProxyHeader);
+                logged.Complete(await CarryAsync(connection, socket, route.Spec.SendsProxyHeader));
                 return;
             }
-            catch (SocketException)
+            catch (SocketException e)
             {
+                reason = $"cannot connect to port {route.Spec.Port} of the task: {e.Message}";
                 task.Counters.Error();
             }
             finally
@@ -37,16 +46,20 @@ internal static class StreamForwarder
         }
 
         route.Tasks.Counters.Error();
+        logged.Fail(reason);
     }
 
-    public static async Task CarryAsync(ConnectionContext connection, Socket socket, bool sendsHeader)
+    /// <summary>Returns the number of bytes that were sent to the client.</summary>
+    public static async Task<long> CarryAsync(ConnectionContext connection, Socket socket, bool sendsHeader)
     {
         await using NetworkStream stream = new(socket);
         using CancellationTokenSource ending = new();
         Task sending = SendAsync();
-        await CopyAsync(() => stream.CopyToAsync(connection.Transport.Output, ending.Token));
+        CountingWriter output = new(connection.Transport.Output);
+        await CopyAsync(() => stream.CopyToAsync(output, ending.Token));
         await ending.CancelAsync();
         await sending;
+        return output.Bytes;
 
         async Task SendAsync()
         {

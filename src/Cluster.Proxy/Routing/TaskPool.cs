@@ -14,6 +14,10 @@ internal sealed class TaskPool(string service, TimeProvider time)
 
     public Counters Counters { get; } = new();
 
+    public string Service => service;
+
+    public string ServiceId { get; set; } = "";
+
     public bool IsDashboard => service == Model.Login.DashboardRoute.ServiceName;
 
     /// <summary>The thread that updates the pool reads it first.</summary>

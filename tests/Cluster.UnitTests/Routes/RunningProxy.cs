@@ -35,6 +35,9 @@ public abstract class RunningProxy : IAsyncLifetime
     private WebApplication _tasks = null!;
     private int _dropped;
 
+    /// <summary>Every test runs with the access log on, as proxies do.</summary>
+    protected string LogDirectory { get; } = Directory.CreateTempSubdirectory("route-logs").FullName;
+
     protected int TaskPort { get; } = FreePorts.Next();
 
     protected int GrpcPort { get; } = FreePorts.Next();
@@ -70,6 +73,7 @@ public abstract class RunningProxy : IAsyncLifetime
         {
             RequestWaits = () => RequestWaits.TrySetResult(),
         };
+        await _proxy.HandleAsync(new() { AccessLogDirectory = LogDirectory });
         string pem = SiteRoot.Issue(_root, "own.org", TimeProvider.System.GetUtcNow());
         WebApplicationBuilder builder = EmbeddedServer.CreateBuilder(TimeSpan.Zero);
         builder.WebHost.ConfigureKestrel(kestrel =>
@@ -101,6 +105,7 @@ public abstract class RunningProxy : IAsyncLifetime
         Client.Dispose();
         await _tasks.DisposeAsync();
         await _proxy.DisposeAsync();
+        Directory.Delete(LogDirectory, recursive: true);
     }
 
     protected Task<V1.ProxyStatus> RouteAsync(params string[] routes) => RouteAsync([1], routes);

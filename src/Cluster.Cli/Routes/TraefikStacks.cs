@@ -47,6 +47,12 @@ internal static class TraefikStacks
         if (hasOldManager)
             await context.Error.WriteLineAsync(
                 $"warning: managers of version {LabelsOnlyVersion} ignore Traefik's arguments and configuration files: upgrade them");
+        return WithStopped(stack, idle);
+    }
+
+    /// <summary>Stops the named services, and drops the dependencies on them.</summary>
+    internal static StackSpec WithStopped(StackSpec stack, HashSet<string> idle)
+    {
         return stack with
         {
             Services = [.. stack.Services.Select(service => idle.Contains(service.Name)

@@ -180,9 +180,11 @@ internal static partial class DaemonProgram
         bool isShutdown = ct.IsCancellationRequested
             && (File.Exists(Path.Combine(options.RunDirectory, "removing")) // left by the Debian package's prerm
                 || await MachineShutdown.HasBegunAsync(time));
+        Task announced = isShutdown ? proxy.AnnounceStopAsync(CancellationToken.None) : Task.CompletedTask;
 
         // The final sync needs the network, the agent's session and, for a quorum, this node's manager.
         if (isShutdown && roles.Agent is { } agent) await agent.SyncVolumesAsync();
+        await announced;
         await ending.CancelAsync();
         await EndAsync(isShutdown ? TimeoutAtShutdown : WaitTimeout, parts);
         if (isShutdown) proxy.Dismiss();

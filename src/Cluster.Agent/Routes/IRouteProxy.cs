@@ -14,6 +14,9 @@ public interface IRouteProxy
     /// <param name="secrets">All secrets of sites, each with its <see cref="SecretContent.SiteName"/>.</param>
     void UseSecrets(IReadOnlyList<SecretContent> secrets);
 
+    /// <summary>Makes the health endpoint fail, and waits for load balancers to notice. Without one it returns at once.</summary>
+    Task AnnounceStopAsync(CancellationToken ct);
+
     /// <summary>Returns what the proxy said last, without counters.</summary>
     Api.V1.ProxyStatus Status { get; }
 

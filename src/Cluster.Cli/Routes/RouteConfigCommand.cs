@@ -13,6 +13,7 @@ internal sealed class RouteConfigCommand : CliCommand
 
     private readonly Option<string> _server, _email, _roots, _challenge, _dashboard;
     private readonly Option<bool> _labels, _root;
+    private readonly EdgeFlags _edge;
 
     public RouteConfigCommand(CliContext context)
         : base(context, "config", "Show or change the HTTP routing settings: the source of certificates, and support for Traefik labels")
@@ -30,6 +31,7 @@ internal sealed class RouteConfigCommand : CliCommand
         _labels = Switch(
             "--traefik-labels", "Create routes from the traefik.* labels of services; --traefik-labels=false disables this");
         _dashboard = Text("--dashboard", "Serve the dashboard at this host name, such as cluster.example.com, on port 443 of every node; or off");
+        _edge = new(this, context);
         _root = Switch("--print-root", "Print only the root certificate of the cluster's internal CA for routes (PEM)");
     }
 
@@ -42,6 +44,7 @@ internal sealed class RouteConfigCommand : CliCommand
             : (await daemon.CallAsync(() => daemon.Routes.ListRoutesAsync(new(), daemon.Soon(ct)))).Config;
         if (change.DashboardHost.Length > 0 && config.DashboardHost.Length == 0)
             throw new CliException(Model.FeatureLevels.TooLow("the dashboard cannot have a route").Message);
+        EdgeFlags.CheckApplied(change, config);
         if (change.TraefikLabels) await TraefikStacks.WarnOfAllAsync(daemon, Context, ct);
         if (flags.GetValue(_root))
         {
@@ -56,11 +59,13 @@ internal sealed class RouteConfigCommand : CliCommand
         await Output.WriteLineAsync($"ACME challenge:  {Challenges.ElementAtOrDefault((int)config.Challenge)}");
         await Output.WriteLineAsync($"Traefik labels:  {(config.TraefikLabels ? "on" : "off")}");
         if (config.DashboardHost.Length > 0) await Output.WriteLineAsync($"Dashboard:       https://{config.DashboardHost}");
+        await EdgeFlags.PrintAsync(config, Output);
     }
 
     private async Task<RouteConfig> ReadChangeAsync(ParseResult flags, CancellationToken ct)
     {
         RouteConfig change = new();
+        await _edge.ReadAsync(flags, change, ct);
         if (flags.GetValue(_server) is { } server)
         {
             change.AcmeServer = server switch

@@ -64,7 +64,9 @@ internal static class PublishedPortPool
 
     /// <summary>Returns the purpose for which the cluster's nodes need the port, or null if they do not.</summary>
     public static string? OwnUseOf(StoreView view, int port) =>
-        ClusterPorts.UseOf(port, SubnetPool.SettingsOf(view).DataPathPort);
+        port > 0 && port == view.Cluster?.Routes.Proxy.HealthPort
+            ? "the health checks of load balancers"
+            : ClusterPorts.UseOf(port, SubnetPool.SettingsOf(view).DataPathPort);
 
     /// <summary>Returns null if the service may have the port or already has it.</summary>
     private static string? FindHolder(StoreView view, ServiceRecord service, PortSpec port)

@@ -34,6 +34,7 @@ public static class RouteCommands
         if (Validate(settings) is { } problem) return ClusterError.Invalid(problem);
         if (settings.Proxy != cluster.Routes.Proxy && cluster.FeatureLevel < FeatureLevels.Third)
             return FeatureLevels.TooLow("the proxies' settings cannot be changed");
+        if (EdgeChecks.Check(transaction, settings.Proxy) is { } refused) return refused;
         bool hasNewDashboardHost = settings.DashboardHost.Length > 0 && settings.DashboardHost != cluster.Routes.DashboardHost;
         if (hasNewDashboardHost && Login.DashboardRouteChecks.Check(transaction, settings.DashboardHost) is { } unfit) return unfit;
         if (settings.ReadsTraefikLabels && !cluster.Routes.ReadsTraefikLabels)

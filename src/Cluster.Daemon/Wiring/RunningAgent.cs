@@ -185,6 +185,7 @@ internal sealed class RunningAgent : IAgentRole
 
     public async Task LeaveAsync(CancellationToken ct)
     {
+        if (_network.Proxy is { } proxy) await proxy.AnnounceStopAsync(ct);
         await _host.LeaveAsync(ct);
         await Completion.WaitAsync(ct);
     }

@@ -60,6 +60,9 @@ internal sealed record NeededTraffic(string Name, string Advice, IReadOnlyList<P
         from port in table
             .Routes.SelectMany(static own => own.Routes)
             .SelectMany(static own => own.NodePorts)
+            .Concat(
+                table.Routes.Select(static own => own.Proxy?.Settings.HealthPort ?? 0).Where(static port => port > 0)
+            )
             .Distinct()
         orderby port
         let probe = ToPort(PortProtocol.Tcp, port) with

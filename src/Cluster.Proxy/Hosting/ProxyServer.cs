@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Text;
 using Cluster.Api.Codec;
+using Cluster.Proxy.Edge;
 using Cluster.Proxy.Http;
 using Cluster.Proxy.Middlewares;
 using Cluster.Proxy.RouteLogs;
@@ -34,12 +35,14 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
     private readonly Dictionary<int, WebApplication> _servers = [];
     private readonly AccessLog _accessLog = new(time);
     private readonly List<Task> _closing = [];
+    private readonly HealthEndpoint _health = new();
     private readonly StepFactory _steps = new();
     private Dictionary<string, TaskPool> _pools = [];
     private Dictionary<string, string> _contents = [];
     private volatile RouteMap _map = RouteMap.Empty;
     private volatile SiteSecrets _secrets = SiteSecrets.Empty;
     private volatile ProxyAssignment _assigned = ProxyAssignment.Default;
+    private volatile EdgePolicy _edge = new(ProxyAssignment.Default);
 
     public bool HasRoutes => _map.Routes.Count > 0;
 
@@ -60,6 +63,7 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
         if (request.Secrets is not null || map != _map) _secrets = _secrets.Next(map, _contents, time);
         _steps.Upstreams.Use(_pools, request.Secrets);
         _accessLog.Configure(_assigned.Settings.AccessLog, request.AccessLogDirectory);
+        _edge = request.Routes is null ? _edge : new(_assigned, _edge);
         _map = map;
         V1.ProxyStatus status = new()
         {
@@ -68,6 +72,7 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
             AccessLogError = _accessLog.Error,
             Counters = { request.ReadCounters ? _pools.Values.SelectMany(static pool => pool.ReadCounters()) : [] },
         };
+        _health.Update(new(request.Stopping, IsDrained: !_assigned.DrainedNodes.IsEmpty, HasSecrets: _contents.Count > 0), map, _servers.Keys);
 
         // Afterwards, so that the counters do not show a test request as an open request.
         if (request.ProbeTaskIds.Count > 0) Probe([.. request.ProbeTaskIds]);
@@ -120,6 +125,7 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
     private async Task<List<string>> ListenAsync()
     {
         HashSet<int> wanted = [.. _map.Routes.SelectMany(static route => route.Spec.NodePorts)];
+        if (_edge.HealthPort > 0) wanted.Add(_edge.HealthPort);
 
         // Without certificates, as after a reboot, a refusal sends a client to another node; a failed handshake does
         // not.
@@ -171,8 +177,9 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
             kestrel.Listen(endpoint, listen => Serve(listen, port));
         });
         WebApplication server = builder.Build();
-        server.Run(new RequestHandler(
-            () => _map, () => _secrets, server.Services.GetRequiredService<IHttpForwarder>(), time) { Log = _accessLog }.HandleAsync);
+        server.Run(port is not (RouteSpec.HttpPort or RouteSpec.HttpsPort) ? _health.RespondAsync : new RequestHandler(
+            () => _map, () => _secrets, () => _edge,
+            server.Services.GetRequiredService<IHttpForwarder>(), time) { Log = _accessLog }.HandleAsync);
         await server.StartAsync(CancellationToken.None);
         return server;
     }
@@ -215,6 +222,8 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
     private void Serve(ListenOptions listen, int port)
     {
         listen.Protocols = port == RouteSpec.HttpsPort ? HttpProtocols.Http1AndHttp2 : HttpProtocols.Http1;
+        ProxyProtocolListener peers = new(port, () => _edge, (connection, reason) => _accessLog.Refused(connection, "tcp", reason), time);
+        listen.Use(next => connection => peers.AcceptAsync(connection, next));
         if (port == RouteSpec.HttpsPort)
         {
             listen.Use(next => connection =>
@@ -224,10 +233,13 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
         }
         else if (port != RouteSpec.HttpPort)
         {
-            listen.Run(connection => _map.Routes.FirstOrDefault(route => route.Spec.TcpPort == port) is { } route
+            listen.Use(next => connection => _map.Routes.FirstOrDefault(route => route.Spec.TcpPort == port) is { } route
                 ? StreamForwarder.RunAsync(connection, route, new(_accessLog, connection, "tcp", $"tcp:{port}") { Route = route })
-                : Task.CompletedTask);
+                : RespondIfHealthCheck(connection, next));
         }
+
+        Task RespondIfHealthCheck(ConnectionContext connection, ConnectionDelegate next) =>
+            port == _edge.HealthPort ? next(connection) : Task.CompletedTask;
     }
 
     /// <summary>Tells challenges and connections that are passed through from those whose TLS ends here.</summary>
@@ -243,6 +255,12 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
                 route.Spec.Host is ['*', .. var rest] ? -rest.Length : int.MinValue) is { Spec.IsStream: true } passed)
         {
             LoggedConnection logged = new(_accessLog, connection, "tls", hello.Name) { Route = passed };
+            if (ProxyProtocolListener.IsOnlyForLabels(connection.Features))
+            {
+                logged.Refuse(ProxyProtocolListener.OnlyForLabels);
+                return;
+            }
+
             await (passed.Tasks.IsDashboard
                 ? Login.DashboardForwarder.RunAsync(connection, DashboardSocket, logged)
                 : StreamForwarder.RunAsync(connection, passed, logged));

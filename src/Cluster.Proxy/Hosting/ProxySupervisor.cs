@@ -27,6 +27,9 @@ public sealed partial class ProxySupervisor(string directory, string program, Ti
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(30),
         CountersTimeout = TimeSpan.FromSeconds(2);
 
+    /// <summary>Enough for three failed health checks at intervals of 3 s.</summary>
+    private static readonly TimeSpan StopNotice = TimeSpan.FromSeconds(10);
+
     private readonly string _version = $"{program} {File.GetLastWriteTimeUtc(program).Ticks}";
     private readonly Channel<bool> _news =
         Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
@@ -38,6 +41,7 @@ public sealed partial class ProxySupervisor(string directory, string program, Ti
     private NetworkStream? _connection;
     private object? _sentRoutes, _sentSecrets;
     private WakeSocket? _wake;
+    private volatile bool _isStopping;
 
     public event Action? RequestWaits;
 
@@ -49,6 +53,9 @@ public sealed partial class ProxySupervisor(string directory, string program, Ti
     {
         if (_routes is { } present && present.SequenceEqual(services)) return;
         _routes = services;
+
+        // A node that has left its cluster may join another.
+        if (services.IsEmpty) _isStopping = false;
         _news.Writer.TryWrite(true);
     }
 
@@ -62,6 +69,14 @@ public sealed partial class ProxySupervisor(string directory, string program, Ti
     /// Whether the node is known to have no routes. The counters of a later proxy then begin at zero.
     /// </summary>
     public bool HasNoRoutes => _routes is { Count: 0 };
+
+    public Task AnnounceStopAsync(CancellationToken ct)
+    {
+        if (_routes?.Any(static routed => routed.Service.Proxy?.Settings.HealthPort > 0) != true) return Task.CompletedTask;
+        _isStopping = true;
+        _news.Writer.TryWrite(true);
+        return Task.Delay(StopNotice, time, ct);
+    }
 
     /// <summary>Makes the proxy's process end, which otherwise outlives clusterd.</summary>
     public void Dismiss()
@@ -157,6 +172,7 @@ public sealed partial class ProxySupervisor(string directory, string program, Ti
         V1.ProxyRequest request =
             new() { ReadCounters = counters is not null, Routes = routes == _sentRoutes ? null : Encode(routes) };
         request.AccessLogDirectory = Path.GetFullPath(AccessLogDirectory);
+        request.Stopping = _isStopping;
         request.ProbeTaskIds.Add(Interlocked.Exchange(ref _toProbe, null) ?? []);
         if (secrets is not null && secrets != _sentSecrets)
         {

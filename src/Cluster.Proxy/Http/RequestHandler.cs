@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Cluster.Proxy.Edge;
 using Cluster.Proxy.RouteLogs;
 using Cluster.Proxy.Routing;
 using Cluster.Proxy.Tls;
@@ -9,7 +10,7 @@ namespace Cluster.Proxy.Http;
 
 /// <summary>Finds the route of a request, and passes the request to that route's steps.</summary>
 internal sealed class RequestHandler(
-    Func<RouteMap> routes, Func<SiteSecrets> secrets, IHttpForwarder forwarder, TimeProvider time)
+    Func<RouteMap> routes, Func<SiteSecrets> secrets, Func<EdgePolicy> edge, IHttpForwarder forwarder, TimeProvider time)
 {
     private const string ChallengePath = "/.well-known/acme-challenge/";
 
@@ -50,7 +51,7 @@ internal sealed class RequestHandler(
     private Task RouteAsync(ProxiedRequest request)
     {
         HttpRequest http = request.Http.Request;
-        ForwardedHeaders.Apply(request);
+        ForwardedRouting routing = ForwardedRouting.Begin(request, edge());
         Login.DashboardCookies.RemoveFrom(http.Headers);
         string target = request.RawTarget;
         if (target is not ['/', ..])
@@ -74,8 +75,7 @@ internal sealed class RequestHandler(
         if (http.IsHttps && candidates is [{ Tasks.IsDashboard: true }, ..])
             return request.RespondAsync(StatusCodes.Status421MisdirectedRequest, "the dashboard needs a TLS connection of its own");
 
-        request.Route = RequestTarget.Route(candidates, ref target, http.IsHttps);
-        request.Target = target;
+        if (routing.Route(candidates, target) is { } problem) return request.RespondAsync(StatusCodes.Status400BadRequest, problem);
         return request.Route is { } route
             ? route.Steps(request)
             : request.ExplainAsync(StatusCodes.Status404NotFound, "no route matches this host and path");

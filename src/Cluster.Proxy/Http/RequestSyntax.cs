@@ -41,18 +41,6 @@ internal static class RequestSyntax
         return !path.Contains('#') && IsPath(path);
     }
 
-    /// <summary>Removes headers such as X_Forwarded_For, which CGI and its heirs take for those of the proxy.</summary>
-    public static void RemoveImitations(IHeaderDictionary headers)
-    {
-        List<string>? imitations = null;
-        foreach ((string name, _) in headers)
-        {
-            if (Imitates(name)) (imitations ??= []).Add(name);
-        }
-
-        imitations?.ForEach(name => headers.Remove(name));
-    }
-
     /// <summary>Whether the request is a CONNECT other than a WebSocket over HTTP/2 (RFC 8441).</summary>
     private static bool IsTunnel(HttpRequest request)
     {
@@ -64,10 +52,6 @@ internal static class RequestSyntax
         string? protocol = request.HttpContext.Features.Get<IHttpExtendedConnectFeature>()?.Protocol;
         return !string.Equals(protocol, "websocket", StringComparison.OrdinalIgnoreCase);
     }
-
-    private static bool Imitates(string header) =>
-        header.Contains('_', StringComparison.Ordinal) && header.Replace('_', '-').ToUpperInvariant() is var name
-        && (name == "X-REAL-IP" || name.StartsWith("X-FORWARDED-", StringComparison.Ordinal));
 
     /// <summary>Whether each % has two hexadecimal digits, and no .. leads above the root.</summary>
     private static bool IsPath(ReadOnlySpan<char> path)

@@ -94,6 +94,9 @@ internal static class StreamForwarder
             ((IPEndPoint)connection.RemoteEndPoint!, (IPEndPoint)connection.LocalEndPoint!);
         (IPAddress from, IPAddress to) =
             (RequestHandler.Unmapped(client.Address), RequestHandler.Unmapped(own.Address));
+
+        // A balancer's own header can name an IPv4 client of an IPv6 address.
+        if (from.AddressFamily != to.AddressFamily) (from, to) = (from.MapToIPv6(), to.MapToIPv6());
         string family = from.AddressFamily == AddressFamily.InterNetwork ? "TCP4" : "TCP6";
         return Encoding.ASCII.GetBytes($"PROXY {family} {from} {to} {client.Port} {own.Port}\r\n");
     }

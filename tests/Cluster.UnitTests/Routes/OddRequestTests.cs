@@ -64,7 +64,7 @@ public sealed class OddRequestTests : RunningProxy
     public void No_spelling_of_a_header_imitates_the_proxy()
     {
         HeaderDictionary headers = new() { ["X_Forwarded-For"] = "a", ["x_real_ip"] = "a", ["Api_Key"] = "a" };
-        RequestSyntax.RemoveImitations(headers);
+        ForwardedHeaders.RemoveUntrusted(headers, isFromProxy: false);
         Assert.Equal(["Api_Key"], headers.Keys);
     }
 

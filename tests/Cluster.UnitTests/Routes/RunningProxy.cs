@@ -30,7 +30,7 @@ public abstract class RunningProxy : IAsyncLifetime
 {
     private readonly RouteSettings _root = SiteRoot.Create(new ClusterId(1), TimeProvider.System.GetUtcNow());
     private readonly Dictionary<int,
-        int> _ports = new() { [80] = FreePorts.Next(), [443] = FreePorts.Next(), [5432] = FreePorts.Next() };
+        int> _ports = new() { [80] = FreePorts.Next(), [443] = FreePorts.Next(), [5432] = FreePorts.Next(), [8081] = FreePorts.Next() };
     private ProxyServer _proxy = null!;
     private WebApplication _tasks = null!;
     private int _dropped;
@@ -61,6 +61,9 @@ public abstract class RunningProxy : IAsyncLifetime
 
     /// <summary>The dashboard's host in the next routes, or empty.</summary>
     protected string DashboardHost { get; set; } = "";
+
+    /// <summary>What each new connection begins with, such as a header of the PROXY protocol.</summary>
+    protected ReadOnlyMemory<byte> Preamble { get; set; }
 
     /// <summary>The settings that are sent with the next routes.</summary>
     protected ProxyAssignment Assigned { get; set; } = ProxyAssignment.Default;
@@ -133,12 +136,15 @@ public abstract class RunningProxy : IAsyncLifetime
 
     protected Task<V1.ProxyStatus> ReadCountersAsync() => _proxy.HandleAsync(new() { ReadCounters = true });
 
+    protected Task<V1.ProxyStatus> TellProxyAsync(V1.ProxyRequest request) => _proxy.HandleAsync(request);
+
     protected Task<V1.ProxyStatus> ProbeAsync(string task) => _proxy.HandleAsync(new() { ReadCounters = true, ProbeTaskIds = { task } });
 
     protected async Task<NetworkStream> ConnectAsync(int port)
     {
         Socket socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         await socket.ConnectAsync(IPAddress.Loopback, _ports[port]);
+        if (!Preamble.IsEmpty) await socket.SendAsync(Preamble);
         return new NetworkStream(socket, ownsSocket: true);
     }
 

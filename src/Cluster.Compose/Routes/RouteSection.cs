@@ -1,4 +1,6 @@
+using Cluster.Compose.Sections;
 using Cluster.Model.Routes;
+using Cluster.Model.Routes.Middlewares;
 
 namespace Cluster.Compose.Routes;
 
@@ -11,7 +13,7 @@ internal static class RouteSection
 {
     public const string Key = "x-cluster-routes";
 
-    public static ValueList<RouteSpec> Read(Field field)
+    public static ValueList<RouteSpec> Read(Field field, Declarations configs)
     {
         List<RouteSpec> routes = [];
         foreach (Field item in field.OneOrMore())
@@ -20,11 +22,18 @@ internal static class RouteSection
                 ? RouteSyntax.Parse(text)
                 : (Result<RouteSpec>?)null;
             if (route?.Error is { } error) item.Error(error.Message);
-            else if (route is { } read) routes.Add(read.Value);
+            else if (route is { Value: var read })
+                routes.Add(read with { Middlewares = [.. read.Middlewares.Select(step => WithFullName(step, item, configs))] });
         }
 
         return routes.ToValueList();
     }
+
+    /// <summary>A page may be given by its key under <c>configs</c>.</summary>
+    private static RouteMiddleware WithFullName(RouteMiddleware middleware, Field item, Declarations configs) =>
+        middleware is UpstreamMiddleware { Upstream.IsConfig: true } page && configs.Has(page.Upstream.Address)
+            ? page with { Upstream = new() { Address = configs.Use(item, page.Upstream.Address)!.Name } }
+            : middleware;
 
     private static Result<RouteSpec> ReadMap(Field item)
     {

@@ -6,6 +6,8 @@ namespace Cluster.Compose.Sections;
 internal sealed class ContainerSection(
     EnvironmentSection environment, ServiceMounts volumes, PrivilegeSection privileges, SecretSection files, StackNames names)
 {
+    public Declarations Configs => files.Configs;
+
     public ContainerSpec Read(FieldMap service)
     {
         (ValueList<string> program, ValueList<string> args) = Program(service["entrypoint"], service["command"]);

@@ -25,7 +25,7 @@ internal sealed class ServiceSection(
             Network = mode,
             Networks = attachments,
             Ports = Ports(map["ports"], mode),
-            Routes = RouteSection.Read(map[RouteSection.Key]),
+            Routes = RouteSection.Read(map[RouteSection.Key], containers.Configs),
             LogDriver = LoggingSection.Read(map["logging"]),
         };
         service = DeploySection.Read(map, service, names);

@@ -18,7 +18,7 @@ namespace Cluster.Benchmarks.Routes;
 
 /// <summary>
 /// The node's proxy beside Traefik and Caddy, in front of the same two tasks, in a network namespace of their own. Each
-/// checks an address list, sets a header, balances with retries, and counts for Prometheus. They take turns in every
+/// checks an address list, sets a header, balances with retries, logs to a file, and counts for Prometheus. They take turns in every
 /// round, and the medians are printed.
 /// </summary>
 internal static class RouteBenchmark
@@ -27,8 +27,7 @@ internal static class RouteBenchmark
 
     private const int Connections = 64, TaskPort = 9000;
 
-    private static readonly byte[] Body =
-        Encoding.ASCII.GetBytes(new string('x', RouteLoad.BodyBytes - 1) + RouteLoad.LastByte);
+    private static readonly int[] BodySizes = [30, 100_000];
 
     public static async Task RunAsync(TextWriter output, CancellationToken ct)
     {
@@ -51,10 +50,11 @@ internal static class RouteBenchmark
         builder.WebHost.UseSockets(static sockets => sockets.UnsafePreferInlineScheduling = true)
             .ConfigureKestrel(static kestrel => kestrel.Listen(IPAddress.Any, TaskPort));
         await using WebApplication tasks = builder.Build();
-        tasks.Run(static context =>
+        byte[] body = RouteLoad.BodyOf(BodySizes[0]);
+        tasks.Run(context =>
         {
-            context.Response.ContentLength = Body.Length;
-            return context.Response.Body.WriteAsync(Body, 0, Body.Length);
+            context.Response.ContentLength = body.Length;
+            return context.Response.Body.WriteAsync(body, 0, body.Length);
         });
         await tasks.StartAsync();
 
@@ -66,7 +66,7 @@ internal static class RouteBenchmark
         using Process traefik =
             Start(directory, "traefik", "--entrypoints.web.address=:81", "--entrypoints.websecure.address=:444",
             $"--providers.file.filename={directory}/routers.yml", "--metrics.prometheus=true",
-            "--global.checknewversion=false");
+            $"--accesslog.filepath={directory}/traefik-access.log", "--accesslog.bufferingsize=100", "--global.checknewversion=false");
         using Process caddy = Start(directory, "caddy", "run", "--config", $"{directory}/Caddyfile");
         try
         {
@@ -74,8 +74,13 @@ internal static class RouteBenchmark
             using Process proxy = Process.GetProcessById(
                 int.Parse(File.ReadAllText($"{directory}/proxy/owner"), CultureInfo.InvariantCulture));
             foreach (Process one in (Process[])[proxy, traefik, caddy]) await SharePriorityAsync(one);
-            await CompareAsync("HTTP/1.1", 80, [proxy, traefik, caddy]);
-            await CompareAsync("HTTP/1.1 over TLS 1.3", 443, [proxy, traefik, caddy]);
+            foreach (int size in BodySizes)
+            {
+                body = RouteLoad.BodyOf(size);
+                await CompareAsync($"HTTP/1.1, responses of {size} bytes", 80, [proxy, traefik, caddy]);
+                await CompareAsync($"HTTP/1.1 over TLS 1.3, responses of {size} bytes", 443, [proxy, traefik, caddy]);
+            }
+
             return 0;
         }
         finally
@@ -119,7 +124,7 @@ internal static class RouteBenchmark
         (double Rate, double PerCpu, double P99)[] medians = [.. results.Select(static all =>
             (Median(all.Select(static one => one.Rate)), Median(all.Select(static one => one.PerCpu)),
                 Median(all.Select(static one => one.P99))))];
-        Console.WriteLine($"{title}, {Connections} connections, answers of {RouteLoad.BodyBytes} bytes");
+        Console.WriteLine($"{title}, {Connections} connections");
         foreach ((int i, (double rate, double perCpu, double p99)) in medians.Index())
         {
             Console.WriteLine($"  {proxies[i].ProcessName,-9}{rate,7:0} requests/s {perCpu,7:0} per processor second  "
@@ -180,6 +185,11 @@ internal static class RouteBenchmark
                 metrics
             }
             (shop) {
+                log {
+                    output file {{directory}}/caddy-access.log {
+                        roll_disabled
+                    }
+                }
                 @others not remote_ip 127.0.0.0/8
                 respond @others 403
                 header X-Frame-Options DENY

@@ -11,14 +11,14 @@ namespace Cluster.Benchmarks.Routes;
 /// </summary>
 internal static class RouteLoad
 {
-    public const int BodyBytes = 30;
-
     /// <summary>Ends the body, and is in no header.</summary>
-    public const char LastByte = '~';
+    private const char LastByte = '~';
 
     private static readonly byte[] Request =
         Encoding.ASCII.GetBytes(
             $"GET /items?page=1 HTTP/1.1\r\nHost: {RouteBenchmark.Host}\r\nAccept: */*\r\nAccept-Encoding: identity\r\n\r\n");
+
+    public static byte[] BodyOf(int bytes) => Encoding.ASCII.GetBytes(new string('x', bytes - 1) + LastByte);
 
     /// <summary>Returns the times of all requests in milliseconds, sorted.</summary>
     public static async Task<double[]> RunAsync(int port, bool isSecure, int connections, TimeSpan length)
@@ -63,7 +63,7 @@ internal static class RouteLoad
     {
         await using Stream owned = stream;
         List<double> times = new(8192);
-        byte[] buffer = new byte[4096];
+        byte[] buffer = new byte[128 << 10];
         for (long sent; TimeProvider.System.GetElapsedTime(began, sent = TimeProvider.System.GetTimestamp()) < length;)
         {
             await stream.WriteAsync(Request);

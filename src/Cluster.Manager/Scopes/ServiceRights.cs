@@ -35,9 +35,9 @@ internal static class ServiceRights
             ?? CheckContainer(view, spec.Container, spec.Name, spec.Network, spec.LogDriver)
             ?? spec.Networks.FirstError(attachment => CheckAttachment(view, spec, attachment))
             ?? spec.Ports.FirstError(port => CheckPort(view, port.PublishedPort))
-            ?? spec.Routes.FirstError(route => CheckRoute(view, route))
             ?? spec.Routes.SelectMany(UpstreamResolver.Upstreams)
                 .FirstError(upstream => CheckUpstream(view, spec, upstream))
+            ?? spec.Routes.FirstError(route => CheckRoute(view, route))
             ?? CheckTraefik(view, spec)
             ?? NamedServices(spec).FirstError(name => CheckNeighbour(view, name));
         return error.In($"service {spec.Name}");
@@ -162,8 +162,8 @@ internal static class ServiceRights
     private static ClusterError? CheckRoute(ScopedView view, RouteSpec route)
     {
         IEnumerable<string> secrets = new[] { route.Certificate, route.Key }.Where(static name => name.Length > 0);
-        return (route.TcpPort > 0 ? CheckPort(view, route.TcpPort) : CheckHost(view, route.Host))
-            ?? route.CertificateDomains.FirstError(domain => CheckHost(view, domain))
+        return route.CertificateDomains.FirstError(domain => CheckHost(view, domain))
+            ?? (route.TcpPort > 0 ? CheckPort(view, route.TcpPort) : CheckHost(view, route.Host))
             ?? secrets.FirstError(name => view.CheckFileUse(SecretKind.Secret, name));
     }
 

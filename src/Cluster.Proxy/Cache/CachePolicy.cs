@@ -91,6 +91,18 @@ internal static class CachePolicy
         return response.ContentEncoding.Count > 0 ? [.. names, "Accept-Encoding"] : names;
     }
 
+    public static bool ForbidsStoring(IHeaderDictionary response)
+    {
+        if (response.SetCookie.Count > 0 || VaryOf(response).Contains("*", StringComparer.Ordinal))
+        {
+            return true;
+        }
+
+        CacheControlHeaderValue? control = new ResponseHeaders(response).CacheControl;
+        bool isMalformed = control is null && response.CacheControl.Count > 0;
+        return isMalformed || control is { NoStore: true } or { NoCache: true } or { Private: true };
+    }
+
     /// <summary>Returns the age until which a response is fresh, which is at most zero if it must not be stored.</summary>
     public static TimeSpan LifetimeOf(HttpResponse response, DateTimeOffset now)
     {
@@ -102,19 +114,13 @@ internal static class CachePolicy
             return TimeSpan.Zero;
         }
 
-        if (response.Headers.SetCookie.Count > 0 || VaryOf(response.Headers).Contains("*", StringComparer.Ordinal))
+        if (ForbidsStoring(response.Headers))
         {
             return TimeSpan.Zero;
         }
 
         ResponseHeaders headers = response.GetTypedHeaders();
         CacheControlHeaderValue? control = headers.CacheControl;
-        bool isMalformed = control is null && response.Headers.CacheControl.Count > 0;
-        if (isMalformed || control is { NoStore: true } or { NoCache: true } or { Private: true })
-        {
-            return TimeSpan.Zero;
-        }
-
         TimeSpan? untilExpiry = headers.Expires - (headers.Date ?? now);
         TimeSpan lifetime = control?.SharedMaxAge ?? control?.MaxAge ?? untilExpiry ?? TimeSpan.Zero;
         return lifetime < MaxLifetime ? lifetime : MaxLifetime;

@@ -57,6 +57,8 @@ internal sealed class CacheStep(ResponseCache cache, RequestStep next)
     {
         // Forwarding adds headers that the next request does not have yet at this step.
         HeaderDictionary given = new(request.Http.Request.Headers.ToDictionary(StringComparer.OrdinalIgnoreCase));
+        bool isForbidden = false;
+        request.TaskResponds = headers => isForbidden = CachePolicy.ForbidsStoring(headers);
         int version = cache.VersionOf(key);
         Stream client = request.Http.Response.Body;
         await using ResponseRecorder recorder = new(request, client, cache);
@@ -70,7 +72,7 @@ internal sealed class CacheStep(ResponseCache cache, RequestStep next)
             request.Http.Response.Body = client;
         }
 
-        if (recorder.Finish() is { } response)
+        if (!isForbidden && recorder.Finish() is { } response)
         {
             cache.Add(key, version, response with { Variant = VariantOf(given, response) });
         }

@@ -158,6 +158,7 @@ internal sealed class Forwarding(ProxiedRequest proxied, HttpContext context, Li
         // YARP leaves this header out.
         if (proxyResponse.Headers.NonValidated.TryGetValues(Hsts, out HeaderStringValues hsts))
             headers[Hsts] = hsts.ToString();
+        proxied.TaskResponds?.Invoke(headers);
         route.ResponseHeaders.ApplyTo(headers);
         if (route.Spec.StickyCookie is { Length: > 0 } name && _cookie != task.Cookie)
             headers.Append(

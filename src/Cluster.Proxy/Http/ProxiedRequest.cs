@@ -44,6 +44,9 @@ internal sealed class ProxiedRequest(HttpContext http, IHttpForwarder forwarder,
     /// <summary>False keeps the request out of the access log.</summary>
     public bool IsLogged { get; set; } = true;
 
+    /// <summary>Called with the headers of the task's response, before the route changes them.</summary>
+    public Action<IHeaderDictionary>? TaskResponds { get; set; }
+
     /// <summary>The error pages of the steps that the request is inside of.</summary>
     public ImmutableStack<ErrorPage> ErrorPages { get; set; } = [];
 

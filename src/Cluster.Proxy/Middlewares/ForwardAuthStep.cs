@@ -43,6 +43,13 @@ internal sealed class ForwardAuthStep(ForwardAuth options, UpstreamClient client
         return request.WriteBodyAsync(refusal.Body);
     }
 
+    private static string NormalHostOf(ProxiedRequest request)
+    {
+        string port = request.Http.Request.Headers.Host.ToString()[request.Host.Length..];
+        string name = request.Host.TrimEnd('.').ToString().ToLowerInvariant();
+        return port is ":80" or ":443" ? name : name + port;
+    }
+
     private UpstreamRequest CreateRequest(ProxiedRequest request)
     {
         HttpRequest given = request.Http.Request;
@@ -58,7 +65,7 @@ internal sealed class ForwardAuthStep(ForwardAuth options, UpstreamClient client
         headers["X-Forwarded-Method"] = method;
 
         // The server must judge the site and path that the task serves, however the client has spelled them.
-        headers["X-Forwarded-Host"] = given.Headers.Host;
+        headers["X-Forwarded-Host"] = NormalHostOf(request);
         headers["X-Forwarded-Uri"] = RequestTarget.Canonicalize(request.Target);
         return new(options.Upstream, options.KeepsMethod ? new(method) : HttpMethod.Get, _url, headers, Timeout);
     }

@@ -12,25 +12,13 @@ internal static class GuardSteps
     private const string NotAllowed = "the client's address is not allowed";
     private const string Closed = "the route is closed: 'cluster route ls' says why";
 
-    public static RequestStep Admit(RequestStep next) =>
-        request =>
-        {
-            LiveRoute route = request.Route!;
-            if (route.Admits(request.Client))
-            {
-                return next(request);
-            }
-
-            return request.RespondAsync(StatusCodes.Status403Forbidden, route.Spec.IsClosed ? Closed : NotAllowed);
-        };
+    public static Task RefuseAsync(ProxiedRequest request) =>
+        request.RespondAsync(StatusCodes.Status403Forbidden, request.Route!.Spec.IsClosed ? Closed : NotAllowed);
 
     public static RequestStep Allow(AllowList options, RequestStep next)
     {
         Subnets allowed = new(options.Subnets);
-        return request =>
-            allowed.Contains(request.Client)
-                ? next(request)
-                : request.RespondAsync(StatusCodes.Status403Forbidden, NotAllowed);
+        return request => allowed.Contains(request.Client) ? next(request) : RefuseAsync(request);
     }
 
     public static RequestStep Authenticate(BasicAuth options, RequestStep next)

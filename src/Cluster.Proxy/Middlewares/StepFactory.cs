@@ -24,7 +24,7 @@ internal sealed class StepFactory : IDisposable
             next = Create(middleware, next);
         }
 
-        return route.IsGuarded() ? GuardSteps.Admit(next) : next;
+        return route.IsGuarded() ? Admit(route, next) : next;
     }
 
     public void Dispose()
@@ -74,6 +74,18 @@ internal sealed class StepFactory : IDisposable
             request.OnResponse(ofResponse.ApplyTo);
             return next(request);
         };
+    }
+
+    /// <summary>A client whose address is refused meets no step but the error pages.</summary>
+    private RequestStep Admit(RouteSpec route, RequestStep next)
+    {
+        RequestStep refuse = GuardSteps.RefuseAsync;
+        foreach (ErrorPage page in route.Middlewares.OfType<ErrorPage>().Reverse())
+        {
+            refuse = Create(page, refuse);
+        }
+
+        return request => request.Route!.Admits(request.Client) ? next(request) : refuse(request);
     }
 
     private RequestStep Create(RouteMiddleware middleware, RequestStep next) =>

@@ -270,6 +270,24 @@ public sealed class ServiceEscapeTests(ScopedManager cluster) : IClassFixture<Sc
     }
 
     [Theory]
+    [InlineData("forward-auth=http://127.0.0.1:9/", "--grant host")]
+    [InlineData("forward-auth=http://canary_web/", "--grant host")]
+    [InlineData("error-page=http://db/", "--grant host")]
+    [InlineData("maintenance=other_page", "--grant config:other_page")]
+    [InlineData("cert-domain=*.example", "--grant hostname:*.example")]
+    public async Task A_route_option_cannot_reach_beyond_the_stacks(string option, string grant)
+    {
+        ServiceSpec spec = ServiceOf(Own, "reaching");
+        spec.Routes.Add(
+            Cluster.Api.Codec.RouteCodec.ToProto(
+                Cluster.Model.Routes.RouteSyntax.Parse($"keyed.example,{option}").Value
+            )
+        );
+        ControlClient ci = await cluster.ControlAsync("hostname:keyed.example");
+        await AssertDeniedAsync(ci.CreateServiceAsync(new() { RequestId = NextRequest, Spec = spec }), grant);
+    }
+
+    [Theory]
     [InlineData("canary_web")]
     [InlineData("db")]
     public async Task An_alias_on_a_shared_network_cannot_be_a_name_of_others(string alias)

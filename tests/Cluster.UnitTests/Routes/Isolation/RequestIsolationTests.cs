@@ -24,14 +24,21 @@ public sealed class RequestIsolationTests : RunningProxy
     [InlineData(2, false, "h2c")]
     [InlineData(3, true, "http")]
     [InlineData(4, true, "h2c")]
+    [InlineData(5, false, "http", ",compress,cache")]
+    [InlineData(6, true, "h2c", ",compress,cache")]
+    [InlineData(7, false, "http", ",compress,forward-auth=AUTH")]
+    [InlineData(8, true, "http", ",compress,forward-auth=AUTH")]
     public async Task Every_request_is_rejected_or_arrives_with_exactly_its_own_bytes(
         int seed,
         bool isHttp2,
-        string scheme
+        string scheme,
+        string middlewares = ""
     )
     {
         await using RecordingServer task = await RecordingServer.StartAsync(isHttp2: scheme == "h2c");
         string options = $"port={task.Port},scheme={scheme},sticky=task,request-header=X-Option:set";
+        await using RecordingServer auth = await RecordingServer.StartAsync();
+        options += middlewares.Replace("AUTH", $"http://127.0.0.1:{auth.Port}/check", StringComparison.Ordinal);
         await RouteAsync("a.org", $"*,{options}", $"*/api,strip,prefix=/v2,{options}");
         RequestGenerator generator = new(seed, isHttp2, hasWebSockets: isHttp2 && scheme == "http");
         Dictionary<string, RawRequest> sent = new(StringComparer.Ordinal);
@@ -54,6 +61,14 @@ public sealed class RequestIsolationTests : RunningProxy
         {
             int status = statuses[visitor];
             Assert.True(status is 400 or RawHttp2Client.Reset, $"{status} for {sent[visitor].ToHttp1()}");
+        }
+
+        if (middlewares.Contains("AUTH", StringComparison.Ordinal))
+        {
+            Assert.Empty(
+                arrived.Except(auth.Requests.Select(static request => request.Header(RequestGenerator.VisitorHeader)))
+            );
+            Assert.All(auth.Requests, AssertAboutOneVisitor);
         }
 
         // The property means little unless most requests arrive, over connections that others have used.
@@ -118,6 +133,13 @@ public sealed class RequestIsolationTests : RunningProxy
         RawRequest extended = connect with { Headers = [new(":protocol", "connect-udp")] };
         Assert.Equal(405, await StatusOfAsync(connect, isHttp2: false));
         Assert.Equal(405, await StatusOfAsync(extended, isHttp2: true));
+    }
+
+    private static void AssertAboutOneVisitor(RawRequest asked)
+    {
+        string visitor = asked.Header(RequestGenerator.VisitorHeader)!;
+        Assert.Equal(("GET", "/check", "", null), (asked.Method, asked.Target, asked.Body, asked.Header("x-injected")));
+        Assert.DoesNotMatch("visitor[0-9]", asked.ToHttp1().Replace(visitor, "-", StringComparison.Ordinal));
     }
 
     private static void AssertForwarded(RawRequest sent, RawRequest received, bool isSecure)

@@ -1,0 +1,52 @@
+using System.IO.Compression;
+using Microsoft.AspNetCore.Http;
+using Xunit;
+
+namespace Cluster.UnitTests.Routes.Middlewares;
+
+public sealed class CompressionTests : ScriptedSite
+{
+    private const string Html = "Content-Type: text/html; charset=utf-8";
+
+    [Theory]
+    [InlineData("br", "compress", "gzip, br, zstd", Html)]
+    [InlineData("gzip", "compress", "gzip, br;q=0", Html)]
+    [InlineData("gzip", "compress=gzip", "gzip, br", "Content-Type: image/svg+xml")]
+    [InlineData("gzip", "compress,compress-type=*/*", "gzip", "Content-Type: image/bmp")]
+    [InlineData(null, "compress", "identity", Html)]
+    [InlineData(null, "compress", "gzip", "Content-Type: image/png")]
+    [InlineData(null, "compress", "gzip", "Content-Type: text/event-stream")]
+    [InlineData(null, "compress", "gzip", Html, "Cache-Control: no-transform")]
+    [InlineData(null, "compress", "gzip", Html, "Content-Range: bytes 0-1999/3000")]
+    [InlineData("other", "compress", "gzip", Html, "Content-Encoding: other")]
+    [InlineData(null, "compress,compress-min=2k", "gzip", Html)]
+    [InlineData(null, "compress,compress-except=text/html", "gzip", Html)]
+    public async Task Chooses_the_encoding(string? expected, string options, string accepted, params string[] headers)
+    {
+        string body = new('x', 2000);
+        Site = Responding(200, body, headers);
+        await RouteAsync(options);
+        SiteResponse response = await GetAsync("/", $"Accept-Encoding: {accepted}");
+        Assert.Equal((expected, body), (response["Content-Encoding"], response.Body));
+        Assert.True(expected is null or "other" || response["Vary"] == "Accept-Encoding");
+    }
+
+    [Theory]
+    [InlineData("compress")]
+    [InlineData("compress,cache")]
+    public async Task Holds_no_part_of_a_response_back(string options)
+    {
+        Site = static async context =>
+        {
+            context.Response.ContentType = "application/x-ndjson";
+            await context.Response.WriteAsync("first\n");
+            await new TaskCompletionSource().Task.WaitAsync(context.RequestAborted);
+        };
+        await RouteAsync(options);
+        Client.DefaultRequestHeaders.Add("Accept-Encoding", "gzip");
+        using StreamReader lines = new(
+            new GZipStream(await Client.GetStreamAsync("http://a.org/"), CompressionMode.Decompress)
+        );
+        Assert.Equal("first", await lines.ReadLineAsync());
+    }
+}

@@ -79,11 +79,14 @@ public static class RouteCodec
         Condition = proto.Condition,
     };
 
-    public static V1.RoutesOfService ToProto(this ServiceRoutes model) => new()
+    public static V1.RoutesOfService ToProto(this ServiceRoutes model) => Encode(model, OlderProxies.RoutesFor(model.Routes));
+
+    private static V1.RoutesOfService Encode(ServiceRoutes model, Model.Specs.ValueList<RouteSpec> older) => new()
     {
         ServiceId = model.Id.ToString(),
         Name = model.Name,
-        Routes = { model.Routes.Select(ToServedProto) },
+        Routes = { older.Select(ToServedProto) },
+        ExactRoutes = { older == model.Routes ? [] : model.Routes.Select(ToServedProto) },
         UpstreamPorts = { model.UpstreamPorts },
         Wakes = model.Wakes,
         Proxy = model.Proxy?.ToProto(),
@@ -91,7 +94,7 @@ public static class RouteCodec
 
     public static ServiceRoutes ToModel(this V1.RoutesOfService proto) => new(
         FieldReader.RequiredId<ServiceId>(proto.ServiceId, "service_id"), proto.Name,
-        FieldReader.List(proto.Routes, "routes", ToModel))
+        FieldReader.List(proto.ExactRoutes.Count > 0 ? proto.ExactRoutes : proto.Routes, "routes", ToModel))
     {
         Wakes = proto.Wakes,
         UpstreamPorts = [.. proto.UpstreamPorts],

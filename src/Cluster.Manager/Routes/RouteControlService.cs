@@ -59,7 +59,7 @@ internal sealed class RouteControlService(
             [.. view.TasksOfService(service.Id).Where(static task => task.DesiredState == TaskState.Running)];
         int healthy = tasks.Count(task => task.Status is { State: TaskState.Running, IsUnhealthy: false }
             && view.GetNode(task.NodeId) is { Status.State: not NodeState.Down });
-        foreach (RouteSpec route in service.Routes)
+        foreach (RouteSpec route in service.Routes.Where(static route => !route.IsStandIn()))
         {
             V1.ListedRoute listed = new()
             {

@@ -26,8 +26,18 @@ public static class RouteProtection
         bool redirectsRest = route.Middlewares.Any(static middleware =>
             middleware is Redirect { From: "", To: not RouteSpec.ToHttps }
         );
-        return !route.IsClosed && !alwaysRedirects && !redirectsRest;
+        return !route.IsClosed && !alwaysRedirects && !redirectsRest && route.FindRedirectToHttps() is null;
     }
+
+    /// <summary>Returns the redirect to HTTPS with which a route for plain HTTP ends, or null.</summary>
+    internal static Redirect? FindRedirectToHttps(this RouteSpec route) =>
+        route switch
+        {
+            { Tls: not RouteTls.Off } => null,
+            { Redirect: RouteSpec.ToHttps } => new() { To = RouteSpec.ToHttps, IsPermanent = route.IsPermanent },
+            { Middlewares: [.., Redirect { From: "", To: RouteSpec.ToHttps } last] } => last,
+            _ => null,
+        };
 
     /// <summary>Whether one request may match the hosts and paths of both routes.</summary>
     public static bool Overlaps(this RouteSpec route, RouteSpec other)

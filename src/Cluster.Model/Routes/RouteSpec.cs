@@ -119,6 +119,7 @@ public sealed record RouteSpec
     public bool ConflictsWith(RouteSpec other)
     {
         if (TcpPort != other.TcpPort || Host != other.Host || IsClosed || other.IsClosed) return false;
+        if (this.IsStandIn() || other.IsStandIn()) return false;
         if (TcpPort > 0) return true;
         if (IsStream || other.IsStream) return Tls != RouteTls.Off && other.Tls != RouteTls.Off;
         bool areApart = (Tls, other.Tls) is (RouteTls.Off, RouteTls.Required) or (RouteTls.Required, RouteTls.Off)

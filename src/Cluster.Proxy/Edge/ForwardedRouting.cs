@@ -98,7 +98,7 @@ internal readonly struct ForwardedRouting
 
     private (LiveRoute? Route, string Target) Find(LiveRoute[] candidates, string target, bool isSecure)
     {
-        LiveRoute? route = RequestTarget.Route(candidates, ref target, isSecure);
+        LiveRoute? route = RequestTarget.Route(candidates, ref target, isSecure, _request);
         return (route, target);
     }
 }

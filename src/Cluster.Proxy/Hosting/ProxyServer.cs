@@ -83,7 +83,8 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
     private void Probe(HashSet<string> tasks)
     {
         IEnumerable<LiveRoute> routes = _map.Routes.Where(static route => Model.Scaling.ProbeStatus.CanFollow(route.Spec))
-            .OrderBy(static route => route.Spec.Path.Length).DistinctBy(static route => route.Tasks);
+            .OrderBy(static route => route.Condition is not null) // a test request may not meet a condition
+            .ThenBy(static route => route.Spec.Path.Length).DistinctBy(static route => route.Tasks);
         foreach (LiveRoute route in routes) route.Tasks.Probe(tasks, route);
     }
 

@@ -10,21 +10,30 @@ internal static class RequestTarget
 {
     /// <param name="target">The path and query as the client sent them. Replaced by their normal form if need
     /// be.</param>
-    public static LiveRoute? Route(LiveRoute[] routes, ref string target, bool isSecure)
+    public static LiveRoute? Route(LiveRoute[] routes, ref string target, bool isSecure, ProxiedRequest request)
     {
         ReadOnlySpan<char> path = PathOf(target);
         if (!path.ContainsAny('%', '\\', ';') && !path.Contains("//", StringComparison.Ordinal)
             && !path.Contains("/.", StringComparison.Ordinal))
-            return RouteMap.Find(routes, path, isSecure);
+            return RouteMap.Find(routes, path, isSecure, request);
 
         string decoded = Uri.UnescapeDataString(path), normal = Normalize(decoded, out bool goesUp);
-        LiveRoute? route = RouteMap.Find(routes, normal, isSecure);
+        LiveRoute? route = RouteMap.Find(routes, normal, isSecure, request);
 
         // Servers disagree about the segment that ".." removes after "//" or "%2F".
         bool isPathJudged = routes.Length > 1 || route?.Spec.Middlewares.Any(static step => !step.IsOptional) == true;
-        bool isAmbiguous = (goesUp && isPathJudged) || route != RouteMap.Find(routes, decoded, isSecure)
+        bool isAmbiguous = (goesUp && isPathJudged) || route != RouteMap.Find(routes, decoded, isSecure, request)
             || (route is { Spec: { Strip.IsEmpty: false } or { Prefix.Length: > 0 } }
                 && (goesUp || !path.StartsWith(route.Spec.Path, StringComparison.Ordinal)));
+        if (route is not null && Array.Exists(routes, static one => one.Condition is not null))
+        {
+            // A pattern such as ^/users/[^/]+/keys was written for Traefik, to which %2F is no slash.
+            LiveRoute? inTraefik = RouteMap.Find(routes, AsInTraefik(target), isSecure, request);
+            bool isDisputed = inTraefik != route && (route.Condition ?? inTraefik?.Condition) is not null;
+            if (isDisputed && !route.Spec.IsGuarded() && inTraefik?.Spec.IsGuarded() != false) return null;
+            isAmbiguous |= isDisputed || goesUp;
+        }
+
         if (isAmbiguous)
             target = string.Concat(
                 string.Join('/', normal.Split('/').Select(Uri.EscapeDataString)), target.AsSpan(path.Length));
@@ -64,6 +73,18 @@ internal static class RequestTarget
         target.IndexOf('?', StringComparison.Ordinal) is >= 0 and var query
         ? target.AsSpan(0, query)
         : target;
+
+    /// <summary>Returns the canonical path, decoded except for the reserved characters of RFC 3986.</summary>
+    private static string AsInTraefik(string target)
+    {
+        string path = PathOf(Canonicalize(target.Replace("\\", "%5C", StringComparison.Ordinal))).ToString();
+        foreach (char reserved in "%:/?#[]@!$&'()*+,;=")
+        {
+            path = path.Replace($"%{(int)reserved:X2}", $"%25{(int)reserved:X2}", StringComparison.OrdinalIgnoreCase);
+        }
+
+        return Uri.UnescapeDataString(path);
+    }
 
     /// <summary>
     /// Reads the path as the most lenient servers do: a backslash separates, and ';' begins parameters.

@@ -1,3 +1,5 @@
+using Cluster.Api.Codec;
+using Cluster.Model.Routes.Traefik.Rules;
 using Cluster.Proxy.Http;
 using Cluster.Proxy.Middlewares;
 
@@ -13,6 +15,9 @@ internal sealed class LiveRoute(RouteSpec spec, TaskPool tasks, StepFactory step
 
     public TaskPool Tasks => tasks;
 
+    /// <summary>Null if host and path alone decide.</summary>
+    public Func<IRuleRequest, bool>? Condition { get; } = spec.Condition.Length == 0 ? null : Compile(spec.Condition);
+
     /// <summary>The first step of each request.</summary>
     public RequestStep Steps { get; } = steps.Create(spec);
 
@@ -25,4 +30,7 @@ internal sealed class LiveRoute(RouteSpec spec, TaskPool tasks, StepFactory step
         bool isAllowed = _allowed.IsEmpty || _allowed.Contains(client);
         return isAllowed && !spec.IsClosed && !_denied.Contains(client);
     }
+
+    private static Func<IRuleRequest, bool> Compile(string rule) =>
+        RouteCondition.Compile(rule) ?? throw new CodecException("condition", $"'{rule}' is not a supported rule");
 }

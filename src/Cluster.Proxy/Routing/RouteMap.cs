@@ -1,3 +1,5 @@
+using Cluster.Proxy.Http;
+
 namespace Cluster.Proxy.Routing;
 
 /// <summary>All routes of the proxy, arranged for finding the one of a request. Immutable.</summary>
@@ -12,7 +14,7 @@ internal sealed class RouteMap
     public RouteMap(IReadOnlyList<LiveRoute> routes)
     {
         Routes = routes;
-        ILookup<string, LiveRoute> hosts = routes.Where(static route => route.Spec.TcpPort == 0)
+        ILookup<string, LiveRoute> hosts = routes.Where(static route => route.Spec.TcpPort == 0 && !route.Spec.IsStandIn())
             .ToLookup(static route => route.Spec.Host, StringComparer.Ordinal);
         Dictionary<string, LiveRoute[]> byHost = new(StringComparer.OrdinalIgnoreCase),
             byParent = new(StringComparer.OrdinalIgnoreCase);
@@ -51,14 +53,31 @@ internal sealed class RouteMap
     /// <summary>
     /// Returns the route of a request. For a plain request that may be one that requires TLS, which redirects it.
     /// </summary>
-    public static LiveRoute? Find(LiveRoute[] routes, ReadOnlySpan<char> path, bool isSecure)
+    public static LiveRoute? Find(LiveRoute[] routes, ReadOnlySpan<char> path, bool isSecure, ProxiedRequest request) =>
+        Find(routes, path, isSecure, request, skipsCatchAlls: false);
+
+    /// <param name="skipsCatchAlls">Whether to leave out the conditional routes for all hosts.</param>
+    private static LiveRoute? Find(LiveRoute[] routes, ReadOnlySpan<char> path, bool isSecure, ProxiedRequest request, bool skipsCatchAlls)
     {
+        RuleRequest? subject = null;
         LiveRoute? secure = null;
         RouteSpec? guardedPlain = null;
         foreach (LiveRoute route in routes)
         {
             RouteSpec spec = route.Spec;
             if (spec.IsStream || !Matches(spec, path)) continue;
+            if (route.Condition is { } condition)
+            {
+                bool isCatchAll = spec.Host == RouteSpec.AnyHost;
+                if (isCatchAll && skipsCatchAlls) continue;
+                subject ??= new(request, path.ToString());
+                if (!condition(subject)) continue;
+
+                // A site that a service declares itself was never behind Traefik, so a long rule must not outrank it.
+                LiveRoute? other = isCatchAll ? Find(routes, path, isSecure, request, skipsCatchAlls: true) : null;
+                if (other is { Spec: { Priority: 0, Host: not RouteSpec.AnyHost } }) return other;
+            }
+
             if (isSecure && spec.Tls == RouteTls.Off)
             {
                 if (spec.IsGuarded()) guardedPlain ??= spec;
@@ -82,8 +101,11 @@ internal sealed class RouteMap
             && (!isSegment || path.Length == prefix.Length || prefix is [] or [.., '/'] || path[prefix.Length] == '/');
 
     /// <summary>A wider route must not answer plain requests for a path that another route guards over HTTPS.</summary>
-    private static bool IsAsNarrow(RouteSpec plain, RouteSpec secure) =>
-        plain.Tls == RouteTls.Off && plain.Host == secure.Host && plain.Path == secure.Path;
+    private static bool IsAsNarrow(RouteSpec plain, RouteSpec secure)
+    {
+        bool guardsPart = secure.Condition.Length > 0 && secure.Condition != plain.Condition && secure.IsGuarded();
+        return plain.Tls == RouteTls.Off && plain.Host == secure.Host && plain.Path == secure.Path && !guardsPart;
+    }
 
     /// <summary>Compares two routes that match the same request.</summary>
     private static bool IsWider(RouteSpec route, RouteSpec other) =>

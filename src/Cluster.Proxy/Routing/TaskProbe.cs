@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Cluster.Model.Routes.Middlewares;
 using Cluster.Model.Scaling;
 using Cluster.Proxy.Http;
 using Microsoft.AspNetCore.Http;
@@ -106,7 +107,8 @@ internal sealed class TaskProbe(Backend task, TimeProvider time)
             ["X-Forwarded-Proto"] = spec.Tls == RouteTls.Off ? "http" : "https",
             ["X-Forwarded-Prefix"] = stripped,
         };
-        foreach ((string name, string value) in route.RequestHeaders.Items)
+        HeaderRules ofSteps = new(spec.Middlewares.OfType<HeaderChanges>().SelectMany(static step => step.Request));
+        foreach ((string name, string value) in ofSteps.Items.Concat(route.RequestHeaders.Items))
         {
             headers[name] = value;
         }

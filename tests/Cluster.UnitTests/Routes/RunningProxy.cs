@@ -114,11 +114,12 @@ public abstract class RunningProxy : IAsyncLifetime
     protected Task<V1.ProxyStatus> RouteAsync(params string[] routes) => RouteAsync([1], routes);
 
     /// <param name="tasks">The last byte of each task's address.</param>
-    protected async Task<V1.ProxyStatus> RouteAsync(int[] tasks, params string[] routes)
+    protected Task<V1.ProxyStatus> RouteAsync(int[] tasks, params string[] routes) =>
+        RouteAsync(tasks, routes.Select(static text => RouteSyntax.Parse(text).Value));
+
+    protected async Task<V1.ProxyStatus> RouteAsync(int[] tasks, IEnumerable<RouteSpec> routes)
     {
-        RouteSpec[] specs =
-            [.. routes.Select(static text => RouteSyntax.Parse(text).Value)
-                .Select(route => route.Port > 0 ? route : route with { Port = TaskPort })];
+        RouteSpec[] specs = [.. routes.Select(route => route.Port > 0 ? route : route with { Port = TaskPort })];
         V1.ProxySecrets secrets =
             new() { Contents = { [SiteFile.Challenge] = ByteString.CopyFromUtf8("a.org token.account") } };
         foreach (string host in specs.Where(static route => route.EndsTls).Select(static route => route.Host)

@@ -1,8 +1,13 @@
+using System.Net;
+using Cluster.Api.Codec;
 using Cluster.Model.Ids;
 using Cluster.Model.Parsing;
 using Cluster.Model.Routes;
+using Cluster.Model.Routes.Middlewares;
 using Cluster.Model.Specs;
+using Cluster.Proxy.Http;
 using Cluster.Proxy.Routing;
+using Microsoft.AspNetCore.Http;
 
 namespace Cluster.UnitTests.Routes;
 
@@ -73,23 +78,65 @@ internal sealed class TraefikCluster
         };
 
     /// <summary>Returns the service that gets an anonymous request, or the status with which the proxy responds.</summary>
-    public string Visit(string url)
+    public string Visit(string url, string method = "GET", string header = "Accept:*/*")
     {
-        Uri target = new(url);
-        bool isSecure = target.Scheme == "https";
-        LiveRoute? route = RouteMap.Find(_map.Of(target.Host), target.AbsolutePath, isSecure);
+        Uri address = new(url, new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true });
+        bool isSecure = address.Scheme == "https";
+        DefaultHttpContext http = new()
+        {
+            Connection = { RemoteIpAddress = IPAddress.Parse("192.0.2.1") },
+            Request =
+            {
+                Method = method,
+                Host = new(address.Authority),
+                QueryString = new(address.Query),
+            },
+        };
+        new HeaderRules([header]).ApplyTo(http.Request.Headers);
+        string target = address.PathAndQuery is ['/', ..] given ? given : "/";
+        ProxiedRequest request = new(http, forwarder: null!, TimeProvider.System);
+        LiveRoute? route = RequestTarget.Route(_map.Of(address.Host), ref target, isSecure, request);
         return route?.Spec switch
         {
             null => "404",
             { IsClosed: true } or { Allow.IsEmpty: false } => "403",
             { Tls: RouteTls.Required } or { Redirect: RouteSpec.ToHttps } when !isSecure => "30x",
             { Users.IsEmpty: false } => "401",
-            _ => _owners[route!],
+            var spec => spec.Middlewares.Select(StatusOf).OfType<string>().FirstOrDefault(_owners[route!]),
         };
+    }
+
+    /// <summary>Returns the cluster as a worker sees it that knows neither middlewares nor conditions.</summary>
+    public TraefikCluster OnOlderWorker()
+    {
+        return new(Table with { Services = [.. Table.Services.Select(AsReceived)] });
+
+        static ServiceRoutes AsReceived(ServiceRoutes service) =>
+            service with
+            {
+                Routes = [.. service.ToProto().Routes.Select(WithOlderFields)],
+            };
+
+        static RouteSpec WithOlderFields(Cluster.Api.V1.Route route) =>
+            route.ToModel() with
+            {
+                IsClosed = route.Closed,
+                Middlewares = [],
+                Condition = "",
+            };
     }
 
     /// <summary>Returns the results over HTTP and over HTTPS.</summary>
     public string VisitBoth(string address) => $"{Visit("http://" + address)} {Visit("https://" + address)}";
+
+    private static string? StatusOf(RouteMiddleware step) =>
+        step switch
+        {
+            AllowList => "403",
+            BasicAuth or ForwardAuth => "401",
+            Redirect { To: RouteSpec.ToHttps } => "30x",
+            _ => null,
+        };
 
     private static string[] Words(string text) => text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
 }

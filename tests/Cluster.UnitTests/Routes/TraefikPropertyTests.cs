@@ -10,7 +10,21 @@ public sealed class TraefikPropertyTests
 {
     private const int Seeds = 1500;
 
-    private static readonly string[] Middlewares = ["", "", "", "", "login", "sso", "up", "up,login"];
+    private static readonly string[] Middlewares =
+    [
+        "",
+        "",
+        "",
+        "",
+        "",
+        "",
+        "login",
+        "sso",
+        "up",
+        "up,login",
+        "login,up",
+        "sso,login",
+    ];
 
     private static readonly Uri[] Requests =
     [
@@ -30,10 +44,16 @@ public sealed class TraefikPropertyTests
         new("Host(`b.org`) && Path(`/admin/api`)", static url => url is { Host: "b.org", AbsolutePath: "/admin/api" }),
         new("Host(`a.org`) && !PathPrefix(`/admin`)", static url => url.Host == "a.org" && !IsAdmin(url)),
         new("PathRegexp(`^/admin`)", IsAdmin),
+        new("HostRegexp(`^[ab]`)", static url => url.Host != "c.org"),
+        new("!(Host(`a.org`) || Path(`/`))", static url => url is { Host: not "a.org", AbsolutePath: not "/" }),
+        new("PathPrefix(`/a`) && PathPrefix(`/admin/`)", static url => url.AbsolutePath == "/admin/api"),
+        new("Host(`b.org`) && Method(`GET`) || Method(`PUT`)", static url => url.Host == "b.org"),
     ];
 
-    [Fact]
-    public void No_request_reaches_a_task_that_traefik_would_stop()
+    [Theory]
+    [InlineData(false, 35)]
+    [InlineData(true, 60)]
+    public void No_request_reaches_a_task_that_traefik_would_stop(bool isExtended, int minPercentServed)
     {
         int passedByTraefik = 0;
         int passedByBoth = 0;
@@ -43,12 +63,14 @@ public sealed class TraefikPropertyTests
             EntryPoint[] entries = RandomEntryPoints(random);
             Router[] routers = [.. Enumerable.Range(0, random.Next(1, 6)).Select(index => RandomRouter(random, index))];
             ServiceSpec traefik = Traefik("80:8080 443:8443", string.Join(' ', entries.SelectMany(ArgumentsOf)));
-            TraefikCluster cluster = new([TraefikService.Stop(traefik), .. routers.Select(ServiceOf)]);
+            TraefikCluster cluster = new(isExtended, [TraefikService.Stop(traefik), .. routers.Select(ServiceOf)]);
+            TraefikCluster older = cluster.OnOlderWorker();
             foreach (Uri url in Requests)
             {
                 bool isOpen = cluster.Visit(url.AbsoluteUri).StartsWith("app", StringComparison.Ordinal);
+                bool isOpenOnOlder = older.Visit(url.AbsoluteUri).StartsWith("app", StringComparison.Ordinal);
                 bool mayBeOpen = TraefikPasses(url, entries, routers);
-                if (isOpen && !mayBeOpen)
+                if ((isOpen || isOpenOnOlder) && !mayBeOpen)
                 {
                     Assert.Fail($"seed {seed}: {url} is open\n{string.Join<object>('\n', [.. entries, .. routers])}");
                 }
@@ -59,7 +81,7 @@ public sealed class TraefikPropertyTests
         }
 
         // Closing everything would be safe too.
-        Assert.InRange(passedByBoth, Math.Max(Seeds, passedByTraefik / 2), passedByTraefik);
+        Assert.InRange(passedByBoth, Math.Max(Seeds, passedByTraefik * minPercentServed / 100), passedByTraefik);
     }
 
     private static bool TraefikPasses(Uri url, EntryPoint[] entries, Router[] routers)

@@ -17,12 +17,45 @@ internal sealed class LabelRouteResolver(LabelRoute[] fromLabels, RouteSpec[] fr
         .Where(static spec => spec.Tls == RouteTls.Required && spec.IsGuarded())
         .ToArray();
 
-    public IEnumerable<RouteSpec> Resolve(LabelRoute route, List<string> notes)
+    public IEnumerable<RouteSpec> Resolve(LabelRoute route, List<string> notes) =>
+        Fit(route, notes).Concat(StandInsFor(route));
+
+    /// <summary>Older proxies do not get a conditional route, so other routes would take the requests that it protects.</summary>
+    private IEnumerable<RouteSpec> StandInsFor(LabelRoute route)
+    {
+        RouteSpec spec = route.Spec;
+        if (spec.Condition.Length == 0 || !spec.Protects())
+        {
+            return [];
+        }
+
+        RouteSpec standIn = spec.Closed();
+        if (spec.FindRedirectToHttps() is { } redirect)
+        {
+            standIn = standIn with { IsClosed = false, Redirect = redirect.To, IsPermanent = redirect.IsPermanent };
+        }
+
+        IEnumerable<RouteSpec> bypasses = _open.Where(other =>
+            other.Condition.Length == 0 && !ProtectAlike(spec, other)
+        );
+        return WhereNeeded(route with { Spec = standIn }, bypasses)
+            .Select(static needed => needed with { Condition = OlderProxies.StandIn });
+    }
+
+    /// <summary>They do, for example, if only their entry point has middlewares.</summary>
+    private static bool ProtectAlike(RouteSpec route, RouteSpec other) =>
+        route.ReachesTasks()
+        && (route.Users, route.Allow, route.RedirectFrom, route.Middlewares)
+            == (other.Users, other.Allow, other.RedirectFrom, other.Middlewares);
+
+    private IEnumerable<RouteSpec> Fit(LabelRoute route, List<string> notes)
     {
         RouteSpec spec = route.Spec;
         if (route.IsBlocker || spec is { IsClosed: true, Host: RouteSpec.AnyHost })
         {
-            return WhereNeeded(route);
+            // A guess at what Traefik does must not close sites that were never behind it.
+            bool sparesSpecs = route.IsBlocker || spec.Condition.Length > 0;
+            return WhereNeeded(route, sparesSpecs ? _open : _open.Concat(fromSpecs));
         }
 
         if (route.IsTlsAssumed && spec.ReachesTasks() && _secureGuards.Any(guard => Outranks(spec, guard)))
@@ -44,11 +77,9 @@ internal sealed class LabelRouteResolver(LabelRoute[] fromLabels, RouteSpec[] fr
     /// Returns the route only for hosts where another would take its requests. Elsewhere they get 404 anyway, and a
     /// route would occupy ports and order a certificate.
     /// </summary>
-    private IEnumerable<RouteSpec> WhereNeeded(LabelRoute route)
+    private IEnumerable<RouteSpec> WhereNeeded(LabelRoute route, IEnumerable<RouteSpec> others)
     {
-        // A guess at what Traefik does must not close sites that were never behind it.
         RouteSpec spec = route.Spec;
-        IEnumerable<RouteSpec> others = route.IsBlocker ? _open : _open.Concat(fromSpecs);
         string[] hosts = [.. others.Where(spec.Overlaps).Select(static other => other.Host).Distinct()];
         if (spec.Host != RouteSpec.AnyHost || spec.IsStream)
         {
@@ -60,12 +91,13 @@ internal sealed class LabelRouteResolver(LabelRoute[] fromLabels, RouteSpec[] fr
 
     private bool MayMatch(LabelRoute route, string host)
     {
-        if (route.InexactRule is null)
+        string text = route.InexactRule ?? route.Spec.Condition;
+        if (text.Length == 0)
         {
             return true;
         }
 
-        TraefikRule rule = new(route.InexactRule, pattern => patterns.MayMatchHost(pattern, host));
+        TraefikRule rule = new(text, mayMatchHost: pattern => patterns.MayMatchHost(pattern, host));
         return rule.Alternatives.Exists(static alternative => alternative.Host == RouteSpec.AnyHost);
     }
 }

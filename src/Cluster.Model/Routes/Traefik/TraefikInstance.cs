@@ -18,6 +18,14 @@ internal sealed class TraefikInstance
     {
         TraefikArguments arguments = new(service.Container);
         Name = service.Name;
+        string? ruleSyntax = arguments
+            .Section("core")
+            .FirstOrDefault(static option => option.Key.Equals("defaultrulesyntax", StringComparison.OrdinalIgnoreCase))
+            ?.Last()
+            .Value;
+
+        // Configuration that cannot be read may choose another syntax than the image's.
+        Version = arguments.HiddenSource is null ? TraefikVersion.Of(service.Container.Image, ruleSyntax) : default;
         _stack = service.Labels.Get(StackRecord.Label);
         EntryPoints = new(
             [.. arguments.Section("entrypoints").Select(TraefikEntryPoint.Read)],
@@ -49,6 +57,8 @@ internal sealed class TraefikInstance
     }
 
     public string Name { get; } = "";
+
+    public TraefikVersion Version { get; }
 
     public TraefikEntryPoints EntryPoints { get; }
 

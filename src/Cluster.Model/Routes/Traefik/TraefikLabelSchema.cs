@@ -18,8 +18,8 @@ internal static class TraefikLabelSchema
         "healthcheck passhostheader passivehealthcheck proxyprotocol responseforwarding serverstransport sticky "
         + "strategy terminationdelay";
 
-    /// <summary>A router that uses one of these is closed, so their options need no check.</summary>
-    private const string UnsupportedMiddlewares =
+    /// <summary>A router that uses one of these is closed unless every option is understood.</summary>
+    private const string OtherMiddlewares =
         "digestauth encodedcharacters forwardauth grpcweb passtlsclientcert plugin replacepath replacepathregex "
         + "stripprefixregex";
 
@@ -95,7 +95,7 @@ internal static class TraefikLabelSchema
                 name,
                 names
             ),
-            [var type, _, ..] => IsOneOf(type, UnsupportedMiddlewares),
+            [var type, _, ..] => IsOneOf(type, OtherMiddlewares),
             _ => false,
         };
 

@@ -32,7 +32,12 @@ internal sealed class TraefikRouter
         _middlewares = middlewares;
         _notes = notes;
         _ruleText = HasRule ? router["rule"]! : source.Provider.DefaultRuleOf(source.Service.Name);
-        _rule = new(_ruleText);
+        _rule = new(_ruleText, IsExtended ? middlewares.Version.SyntaxOf(router) : null);
+        if (_rule.Warning is { } warning)
+        {
+            notes.Add($"router {router.Name}: {warning}");
+        }
+
         _hasTls = HasTls(router, entryPoints.AreExact);
         bool serviceHasTls = source.Labels["http.routers"].Values.Any(other => HasTls(other, entryPoints.AreExact));
         _ports = entryPoints.PortsOf(TraefikLabels.ListOf(router["entrypoints"]), _hasTls, serviceHasTls);
@@ -190,7 +195,12 @@ internal sealed class TraefikRouter
             return ClusterError.Invalid($"{unknown} is not supported");
         }
 
-        Result<RouteSpec> route = _middlewares.Apply(basis, middlewares, notes);
+        Result<RouteSpec> route = _middlewares.Apply(
+            basis,
+            middlewares,
+            new(_rule, _ports is { IsTlsAssumed: true, Secure: not null }),
+            notes
+        );
         if (IsNoop && route.IsOk && route.Value.ReachesTasks())
         {
             return ClusterError.Invalid("noop@internal is supported only with a redirect from HTTP to HTTPS");
@@ -209,9 +219,9 @@ internal sealed class TraefikRouter
 
         RouteSpec basis = BasisOf(tls);
         Result<RouteSpec> route = WithGuards(basis, OwnMiddlewares, notes: []);
-        if (route is { IsOk: true, Value.Redirect: RouteSpec.ToHttps })
+        if (route.IsOk && route.Value.FindRedirectToHttps() is { } redirect)
         {
-            return basis with { Redirect = RouteSpec.ToHttps, IsPermanent = route.Value.IsPermanent };
+            return basis with { Redirect = RouteSpec.ToHttps, IsPermanent = redirect.IsPermanent };
         }
 
         // A Traefik service can have middlewares too.
@@ -262,6 +272,7 @@ internal sealed class TraefikRouter
                 Host = alternative.Host,
                 Path = alternative.Path,
                 Match = alternative.Match,
+                Condition = alternative.Condition,
             }
         )
         {

@@ -40,7 +40,7 @@ internal sealed class TraefikRoutes
     /// <summary>Reads the routers behind one Traefik. They can use the middlewares of every service that it sees.</summary>
     private void ReadBehind(TraefikInstance traefik, ServiceSpec[] services)
     {
-        TraefikMiddlewares middlewares = new(_isExtended) { Caller = traefik.Name };
+        TraefikMiddlewares middlewares = new(_isExtended) { Caller = traefik.Name, Version = traefik.Version };
         List<TraefikSource> sources = [];
         foreach (ServiceSpec service in services)
         {

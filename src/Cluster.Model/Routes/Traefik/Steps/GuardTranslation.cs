@@ -1,0 +1,117 @@
+using System.Net;
+using Cluster.Model.Routes.Middlewares;
+
+namespace Cluster.Model.Routes.Traefik.Steps;
+
+/// <summary>Translates the middlewares that decide who reaches a site.</summary>
+internal static class GuardTranslation
+{
+    public static RouteMiddleware[] BasicAuth(
+        MiddlewareOptions options,
+        Func<string, Result<ValueList<string>>> readUsers
+    )
+    {
+        ValueList<string> users = options.List("users");
+        if (options.Text("usersfile") is { Length: > 0 } path)
+        {
+            Result<ValueList<string>> file = readUsers(path);
+            if (file.Error is { } error)
+            {
+                options.Refuse("usersfile", $"cannot be read: {error.Message}");
+                return [];
+            }
+
+            users = [.. file.Value, .. users];
+        }
+
+        if (users.IsEmpty)
+        {
+            options.Refuse("users", "is missing");
+        }
+
+        if (options.IsExtended)
+        {
+            // Traefik accepts only the last password of a user.
+            users = [.. users.GroupBy(static line => line.Split(':')[0]).Select(static lines => lines.Last())];
+        }
+
+        options.Accept("realm");
+        BasicAuth auth = new() { Users = users, UserHeader = options.Text("headerfield") ?? "" };
+        return options.Switch("removeheader") ? [auth, new HeaderChanges { Request = ["Authorization:"] }] : [auth];
+    }
+
+    public static RouteMiddleware[] AllowList(MiddlewareOptions options)
+    {
+        // With these Traefik refuses every direct client, while the proxy would judge it by its own address.
+        if (options.Number("ipstrategy.depth") > 0 || !options.List("ipstrategy.excludedips").IsEmpty)
+        {
+            options.Refuse(
+                "ipstrategy",
+                "is not supported: remove it, and make the load balancer a trusted proxy with 'cluster route config'"
+            );
+        }
+
+        options.Accept("ipstrategy");
+        ValueList<string> subnets = options.List("sourcerange");
+        if (subnets.IsEmpty)
+        {
+            options.Refuse("sourcerange", "is missing");
+        }
+
+        return [new AllowList { Subnets = subnets }];
+    }
+
+    /// <param name="options">Of a <c>forwardauth</c> middleware.</param>
+    /// <param name="caller">The name of the Traefik service.</param>
+    public static RouteMiddleware[] ForwardAuth(MiddlewareOptions options, string caller)
+    {
+        Upstream server = new() { Address = options.Required("address"), Caller = caller };
+        if (server.Url is { } url && IsLocal(url))
+        {
+            options.Refuse(
+                "address",
+                "points into Traefik's own container: use the name of the authentication service"
+            );
+        }
+
+        bool isServiceWithTls = server is { Url.Scheme: "https", IsExternal: false };
+        if (isServiceWithTls && !options.Switch("tls.insecureskipverify"))
+        {
+            options.Refuse(
+                "address",
+                "needs http:// or tls.insecureSkipVerify, because the certificates of tasks are not verified"
+            );
+        }
+
+        if (options.Switch("forwardbody"))
+        {
+            options.Refuse("forwardbody", "is not supported");
+        }
+
+        // The cluster's trusted proxies decide about forwarded headers, and the proxy has its own size limit.
+        options.Accept("trustforwardheader", "maxbodysize", "maxresponsebodysize", "preservelocationheader");
+        string pattern = options.Text("authresponseheadersregex") ?? "";
+        ForwardAuth auth = new()
+        {
+            Upstream = server,
+            CopiedHeaders = options.List("authresponseheaders"),
+            CopiedHeaderPattern = options.Pattern("authresponseheadersregex", pattern)?.Text ?? "",
+            SentHeaders = options.List("authrequestheaders"),
+            CopiedCookies = options.List("addauthcookiestoresponse"),
+            KeepsMethod = options.Switch("preserverequestmethod"),
+        };
+        return [auth];
+    }
+
+    private static bool IsLocal(Uri url)
+    {
+        string host = url.Host.TrimEnd('.');
+        if (!IPAddress.TryParse(host, out IPAddress? given))
+        {
+            return host.Split('.') is [.., "localhost"] or ["localhost", "localdomain"];
+        }
+
+        IPAddress address = given.IsIPv4MappedToIPv6 ? given.MapToIPv4() : given;
+        return IPAddress.IsLoopback(address) || address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
+    }
+}

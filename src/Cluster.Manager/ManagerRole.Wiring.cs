@@ -135,7 +135,8 @@ public sealed partial class ManagerRole
             Authorizer = authorizer,
         };
         NodeProxies proxies = new(nodeExec, _control.Committed, options.TimeProvider);
-        _sites = new CertificateManager(_control, proxies, options.DnsHook, ids, options.TimeProvider,
+        Routes.Dns01.DnsSolvers dns = new(options.DnsHook, new("lego", options.TimeProvider), options.LegoDirectory, options.TimeProvider);
+        _sites = new CertificateManager(_control, proxies, dns, new SiteStore(_control, ids), options.TimeProvider,
             options.Loggers.CreateLogger<CertificateManager>());
         _problems = new Problems.ProblemRunner(
             _control, new Problems.LeaderSignals(_raft, _sites, _control.Committed, options.TimeProvider),
@@ -171,7 +172,7 @@ public sealed partial class ManagerRole
                 V1.Logs.BindService(logs),
                 V1.Exec.BindService(exec),
                 Watch.BindService(watch),
-                RouteControl.BindService(new RouteControlService(_control, _sites, proxies, authorizer)),
+                RouteControl.BindService(new RouteControlService(_control, _sites, dns, proxies, authorizer)),
                 Alerting.BindService(new AlertingService(_control, _alerts, authorizer, ids)),
                 Logins.BindService(new Login.LoginsService(new(_control, issuer, options.TimeProvider), authorizer, audit)),
                 CsiVolumes.BindService(new CsiVolumesService(_control, authorizer, ids)),

@@ -94,6 +94,7 @@ public sealed partial class ManagerRole : IAsyncDisposable
     public async Task WriteMetricsAsync(MetricsText text, CancellationToken ct)
     {
         await _metrics.WriteAsync(text, ct);
+        CertificateMetrics.Write(text, _control.IsLeading ? _sites.Describe(_control.Committed.Current) : []);
         Problems.ProblemMetrics.Write(text, _problems.List(_control.Committed.Current));
     }
 

@@ -109,6 +109,7 @@ public static class RouteCodec
             AcmeServer = model.AcmeServer,
             AcmeEmail = model.AcmeEmail,
             AcmeRoots = model.AcmeRoots,
+            Acme = model.Acme.ToPublicProto(),
             Challenge = (V1.RouteChallenge)model.Challenge,
             TraefikLabels = model.ReadsTraefikLabels,
             SiteRoot = model.SiteRoot,
@@ -126,6 +127,7 @@ public static class RouteCodec
         AcmeServer = proto.HasAcmeServer ? proto.AcmeServer : model.AcmeServer,
         AcmeEmail = proto.HasAcmeEmail ? proto.AcmeEmail : model.AcmeEmail,
         AcmeRoots = proto.HasAcmeRoots ? proto.AcmeRoots : model.AcmeRoots,
+        Acme = model.Acme.With(proto.Acme),
         Challenge = proto.HasChallenge ? (AcmeChallenge)proto.Challenge : model.Challenge,
         ReadsTraefikLabels = proto.HasTraefikLabels ? proto.TraefikLabels : model.ReadsTraefikLabels,
         DashboardHost = proto.HasDashboardHost ? proto.DashboardHost : model.DashboardHost,
@@ -134,7 +136,7 @@ public static class RouteCodec
 
     internal static Storage.Sites? ToStorageProto(this RouteSettings model) => model == RouteSettings.Default
         ? null
-        : new() { Config = model.ToPublicProto(), SiteRootKey = model.SiteRootKey, AccountKey = model.AccountKey };
+        : new() { Config = model.ToPublicProto().WithKeyOf(model.Acme), SiteRootKey = model.SiteRootKey, AccountKey = model.AccountKey };
 
     internal static RouteSettings ToModel(Storage.Sites? proto) => proto?.Config is not { } config
         ? RouteSettings.Default

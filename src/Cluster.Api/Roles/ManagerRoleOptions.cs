@@ -102,6 +102,9 @@ public sealed record ManagerRoleOptions
     /// <summary>The program that sets DNS records for an ACME server; empty if there is none.</summary>
     public string DnsHook { get; init; } = "";
 
+    /// <summary>A directory in memory for lego's files, which include the key of the ACME account.</summary>
+    public string LegoDirectory { get; init; } = "";
+
     /// <summary>Null if this manager runs outside a daemon. It then syncs no stack with Git.</summary>
     public GitSyncOptions? Git { get; init; }
 

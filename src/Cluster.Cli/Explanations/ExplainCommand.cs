@@ -53,6 +53,7 @@ internal sealed class ExplainCommand : CliCommand
         List<TaskRecord> tasks = await daemon.ListTasksAsync(service.Id.ToString(), "", ct);
         await Output.WriteLineAsync(Summary(service, tasks));
         foreach (string line in problems.OfService(service.Id.ToString())) await Output.WriteLineAsync("  " + line);
+        foreach (string line in isAlone ? problems.OfRoutes(service.Spec.Name) : []) await Output.WriteLineAsync("  " + line);
         foreach (string line in isAlone ? await Git.GitText.ExplainAsync(daemon, service.Spec, ct) : []) await Output.WriteLineAsync("  " + line);
         foreach (string line in ScheduledJobText.Explain(service, Context.Time)) await Output.WriteLineAsync("  " + line);
         foreach (string line in await GateText.TellAsync(daemon, service, ct)) await Output.WriteLineAsync("  " + line);

@@ -25,6 +25,10 @@ internal sealed class ExplainedProblems(IReadOnlyList<ProblemRecord> problems)
     public IEnumerable<string> OfService(string id) =>
         problems.Where(problem => problem.Subject.Id == id).SelectMany(Describe);
 
+    /// <summary>The subject of a route's problem is the host, and only its next command names the service.</summary>
+    public IEnumerable<string> OfRoutes(string service) =>
+        problems.Where(problem => problem.NextCommand == $"cluster route inspect {service}").SelectMany(Describe);
+
     /// <summary>Describes the problems of the stack itself, and of its volumes and routes.</summary>
     public IEnumerable<string> OfStack(string name) =>
         problems

@@ -37,6 +37,7 @@ internal abstract class RouteQueryCommand : CliCommand
         RouteSpec route = listed.Route.ToModel();
         ClusterTime notAfter = new(listed.NotAfterTicks);
         string issuer = Uri.TryCreate(listed.Issuer, UriKind.Absolute, out Uri? server) ? server.Host : listed.Issuer;
+        if (listed.CertificateWildcard.Length > 0) issuer += $" ({listed.CertificateWildcard})";
         return new()
         {
             ["ID"] = RouteSyntax.AddressOf(route),

@@ -12,6 +12,7 @@ internal sealed class RouteConfigCommand : CliCommand
     private static readonly string[] Challenges = ["auto", "http", "tls-alpn", "dns"];
 
     private readonly Option<string> _server, _email, _roots, _challenge, _dashboard;
+    private readonly AcmeFlags _acme;
     private readonly Option<bool> _labels, _root;
     private readonly EdgeFlags _edge;
 
@@ -26,8 +27,9 @@ internal sealed class RouteConfigCommand : CliCommand
         _roots = Text(
             "--acme-ca", "PEM file with the root CA of a private ACME server; empty: trust the system's roots");
         _challenge = Text("--acme-challenge",
-            "ACME challenge type: auto (default), http, tls-alpn, or dns with 'clusterd --acme-dns-hook'");
+            "ACME challenge type: auto (default), http, tls-alpn, or dns with --acme-dns-provider or 'clusterd --acme-dns-hook'");
         _challenge.AcceptOnlyFromAmong(Challenges);
+        _acme = new((name, description) => Text(name, description));
         _labels = Switch(
             "--traefik-labels", "Create routes from the traefik.* labels of services; --traefik-labels=false disables this");
         _dashboard = Text("--dashboard", "Serve the dashboard at this host name, such as cluster.example.com, on port 443 of every node; or off");
@@ -42,6 +44,7 @@ internal sealed class RouteConfigCommand : CliCommand
             ? await daemon.ChangeAsync(
                 _ => daemon.Routes.UpdateRouteSettingsAsync(new() { Config = change }, daemon.Soon(ct)), ct)
             : (await daemon.CallAsync(() => daemon.Routes.ListRoutesAsync(new(), daemon.Soon(ct)))).Config;
+        AcmeFlags.Confirm(change.Acme, config.Acme);
         if (change.DashboardHost.Length > 0 && config.DashboardHost.Length == 0)
             throw new CliException(Model.FeatureLevels.TooLow("the dashboard cannot have a route").Message);
         EdgeFlags.CheckApplied(change, config);
@@ -57,6 +60,7 @@ internal sealed class RouteConfigCommand : CliCommand
         await Output.WriteLineAsync($"ACME server:     {(config.AcmeServer.Length > 0 ? config.AcmeServer : "off")}");
         if (config.AcmeEmail.Length > 0) await Output.WriteLineAsync($"ACME email:      {config.AcmeEmail}");
         await Output.WriteLineAsync($"ACME challenge:  {Challenges.ElementAtOrDefault((int)config.Challenge)}");
+        foreach (string line in AcmeFlags.Describe(config.Acme)) await Output.WriteLineAsync(line);
         await Output.WriteLineAsync($"Traefik labels:  {(config.TraefikLabels ? "on" : "off")}");
         if (config.DashboardHost.Length > 0) await Output.WriteLineAsync($"Dashboard:       https://{config.DashboardHost}");
         await EdgeFlags.PrintAsync(config, Output);
@@ -78,6 +82,7 @@ internal sealed class RouteConfigCommand : CliCommand
         }
 
         if (flags.GetValue(_dashboard) is { } host) change.DashboardHost = host == "off" ? "" : host.ToLowerInvariant();
+        change.Acme = await _acme.ReadAsync(Context, flags, ct);
         if (flags.GetValue(_email) is { } email) change.AcmeEmail = email;
         if (flags.GetValue(_challenge) is { } challenge)
             change.Challenge = (RouteChallenge)Array.IndexOf(Challenges, challenge);

@@ -106,6 +106,7 @@ public static class SecretCommands
 
         if (RouteChecks.Removal(transaction, file) is { } routed) return routed;
         if (MiddlewareChecks.Removal(transaction, file) is { } shown) return shown;
+        if (AcmeChecks.Removal(transaction, file) is { } ordering) return ordering;
         if (Csi.CsiVolumeCommands.CheckUnused(transaction, file) is { } needed) return needed;
         if (Git.GitSourceCommands.CheckUnused(transaction, file) is { } followed) return followed;
         foreach (SecretRecord revision in revisions) transaction.Delete(revision);

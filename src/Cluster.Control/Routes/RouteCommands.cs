@@ -35,6 +35,7 @@ public static class RouteCommands
         if (settings.Proxy != cluster.Routes.Proxy && cluster.FeatureLevel < FeatureLevels.Third)
             return FeatureLevels.TooLow("the proxies' settings cannot be changed");
         if (EdgeChecks.Check(transaction, settings.Proxy) is { } refused) return refused;
+        if (AcmeChecks.Check(transaction, settings.Acme) is { } unusable) return unusable;
         bool hasNewDashboardHost = settings.DashboardHost.Length > 0 && settings.DashboardHost != cluster.Routes.DashboardHost;
         if (hasNewDashboardHost && Login.DashboardRouteChecks.Check(transaction, settings.DashboardHost) is { } unfit) return unfit;
         if (settings.ReadsTraefikLabels && !cluster.Routes.ReadsTraefikLabels)
@@ -52,8 +53,9 @@ public static class RouteCommands
 
     /// <summary>Stores one of the cluster's own secrets, or removes it if the content is empty.</summary>
     /// <param name="issuer">The URL of the ACME server that has issued a certificate; else empty.</param>
+    /// <param name="source">The name of the secret of which the content is a copy; else empty.</param>
     public static Result<bool> Store(
-        WorkingTransaction transaction, string name, ImmutableArray<byte> content, string issuer, IIdSource ids)
+        WorkingTransaction transaction, string name, ImmutableArray<byte> content, string issuer, IIdSource ids, string source = "")
     {
         SecretRecord? present = transaction.FindSecretByName(SecretKind.Secret, name);
         if (content.IsEmpty)
@@ -63,6 +65,7 @@ public static class RouteCommands
         }
 
         Labels labels = issuer.Length == 0 ? Labels.Empty : Labels.Empty.With(SiteFile.IssuerLabel, issuer);
+        if (source.Length > 0) labels = labels.With(SiteFile.SourceLabel, source);
         transaction.Put(present is null
             ? new SecretRecord { Id = new(ids.Next()), Kind = SecretKind.Secret, Name = name, Labels = labels,
                 Content = content }

@@ -88,6 +88,7 @@ internal sealed class DaemonRoles(
                 UseLogins = RequestLogins.Use,
                 ElectionTimeout = options.ElectionTimeout,
                 DnsHook = options.DnsHook,
+                LegoDirectory = Path.Combine(options.RunDirectory, "lego"),
                 OpenDashboardAsync = OpenDashboardAsync,
                 Git = new GitSyncOptions(
                     Path.Combine(options.StateDirectory, "git"), Path.Combine(options.RunDirectory, "git"),

@@ -1,10 +1,7 @@
 using Cluster.Control.Problems;
-using Cluster.Control.Routes;
 using Cluster.Manager.EventLoop;
 using Cluster.Manager.Raft;
 using Cluster.Manager.Routes;
-using Cluster.Model.Routes;
-using Cluster.Model.States;
 using Cluster.Model.Time;
 using Cluster.Raft;
 using Cluster.Store;
@@ -66,47 +63,21 @@ internal sealed class LeaderSignals(
         }
     }
 
-    private SiteSignal[] ReadSites(StoreSnapshot view)
+    private SiteSignal[] ReadSites(StoreSnapshot view) =>
+        [.. certifier.Describe(view).Select(ReadSite).OrderBy(static site => site.Host, StringComparer.Ordinal)];
+
+    /// <summary>A shared certificate is reported once, for the host that it comes from.</summary>
+    private static SiteSignal ReadSite(SitePlan plan)
     {
-        var hosts =
-            from service in RouteCommands.TableOf(view).Services
-            from route in service.Routes
-            where route.EndsTls
-            group (service.Id, route.Certificate) by route.Host;
-        IEnumerable<SiteSignal> sites = hosts
-            .Select(static host => (host.Key, Route: host.MaxBy(static route => route.Certificate.Length > 0)))
-            .Select(host => ReadSite(view, host.Key, host.Route.Id, host.Route.Certificate));
-
-        // Nodes pass the dashboard's connections on, and the managers have its certificate.
-        string dashboard = RouteCommands.SettingsOf(view).DashboardHost;
-        if (dashboard.Length > 0)
+        SiteSignal site = new(plan.Host, plan.Service)
         {
-            sites = sites.Append(ReadSite(view, dashboard, service: default, secret: ""));
-        }
-
-        return [.. sites.OrderBy(static site => site.Host, StringComparer.Ordinal)];
-    }
-
-    /// <param name="view">The committed state.</param>
-    /// <param name="host">The host.</param>
-    /// <param name="service">A service with a route for it, or none.</param>
-    /// <param name="secret">The user's secret with the certificate, or empty.</param>
-    private SiteSignal ReadSite(StoreSnapshot view, string host, ServiceId service, string secret)
-    {
-        bool isOwn = secret.Length > 0;
-        RouteSettings settings = RouteCommands.SettingsOf(view);
-        SiteValidity? present = SiteValidity.Of(
-            view.FindSecretByName(SecretKind.Secret, isOwn ? secret : SiteFile.NameOf(host))
-        );
-        SiteSignal site = new(host, service)
-        {
-            Secret = secret,
-            NeedsOrder = !isOwn && CertificateManager.NeedsOrder(host, present, settings, time.GetUtcNow()),
-            OrderError = certifier.ErrorOf(host, settings),
+            Secret = plan.OwnSecret,
+            NeedsOrder = plan.NeedsOrder,
+            OrderError = plan.Error,
         };
 
         // One from the cluster's own root is only a stand-in.
-        return present is not null && (isOwn || present.Issuer.Length > 0)
+        return plan.Present is { } present && (plan.OwnSecret.Length > 0 || !present.IsInternal)
             ? site with
             {
                 NotBefore = ClusterTime.FromUtc(present.NotBefore),

@@ -31,11 +31,16 @@ internal sealed class NodeProxies(NodeExec nodes, Observed<StoreSnapshot> commit
     /// <summary>
     /// An ACME server may call any node. A node that stays behind holds the order up only for a while.
     /// </summary>
-    public async Task WaitForChallengeAsync(string token, CancellationToken ct)
+    /// <returns>Whether all nodes have the challenge.</returns>
+    public async Task<bool> WaitForChallengeAsync(string token, CancellationToken ct)
     {
-        for (int look =
-            0; look < MaxLooks && (await AskAsync(ct)).Values.Any(status => status.Challenge != token); look++)
+        for (int look = 0; look < MaxLooks; look++)
+        {
+            if ((await AskAsync(ct)).Values.All(status => status.Challenge == token || status.Challenges.Contains(token))) return true;
             await Task.Delay(Pause, time, ct);
+        }
+
+        return false;
     }
 
     private async Task<V1.ProxyStatus> AskAsync(NodeRecord node, CancellationToken ct)

@@ -15,7 +15,7 @@ namespace Cluster.Manager.Routes;
 
 /// <summary>Lists the routes with what answers them, and changes the cluster's settings for routes.</summary>
 internal sealed class RouteControlService(
-    ManagerEventLoop control, CertificateManager certifier, NodeProxies proxies, Authorizer authorizer)
+    ManagerEventLoop control, CertificateManager certifier, Dns01.DnsSolvers dns, NodeProxies proxies, Authorizer authorizer)
     : V1.RouteControl.RouteControlBase
 {
     public override Task<V1.ListRoutesResponse> ListRoutes(V1.ListRoutesRequest request, ServerCallContext context) =>
@@ -23,13 +23,14 @@ internal sealed class RouteControlService(
     {
         StoreSnapshot view = await control.ReadForUserAsync(context.CancellationToken);
         RouteTable table = RouteCommands.TableOf(view);
+        Dictionary<string, SitePlan> sites = certifier.Describe(view, table).ToDictionary(static site => site.Host);
         V1.ListRoutesResponse response = new()
         {
             Config = RouteCommands.SettingsOf(view).ToPublicProto(),
             Routes =
             {
                 table.Services.SelectMany(
-                    service => service.Id == DashboardRoute.Id ? [DescribeDashboard(view, table)] : Describe(view, table, service)),
+                    service => service.Id == DashboardRoute.Id ? [DescribeDashboard(view, sites)] : Describe(view, sites, service)),
             },
             Notes = { table.Notes.Select(
                 static note => new V1.RouteRemark { Service = note.Service, Text = note.Text }) },
@@ -39,6 +40,7 @@ internal sealed class RouteControlService(
                     .Where(static address => !address.IsNone).Distinct().Select(static address => address.ToString()),
             },
         };
+        response.Notes.Add(sites.Values.Where(static site => site.HasForeignCover).Select(site => NoteForeignCover(view, site)));
         if (!request.AskNodes || table.Services.IsEmpty) return response;
         response.NodeProblems.Add((await proxies.AskAsync(context.CancellationToken))
             .SelectMany(static node => node.Value.Problems.Select(problem => $"node {node.Key}: {problem}"))
@@ -48,12 +50,34 @@ internal sealed class RouteControlService(
 
     public override Task<V1.RouteConfig> UpdateRouteSettings(
         V1.UpdateRouteSettingsRequest request, ServerCallContext context) =>
-        Replies.Of(async () => (await control.SubmitAsync(
+        Replies.Of(async () =>
+    {
+        V1.RouteConfig change = request.Config ?? new();
+        StoreSnapshot view = control.Committed.Current;
+        (await dns.CheckAsync(view, RouteCommands.SettingsOf(view).Acme.With(change.Acme), context.CancellationToken)).OrThrow();
+        return (await control.SubmitAsync(
             authorizer.CallerOf(context).Actor,
-            transaction => RouteCommands.Configure(transaction, settings => settings.With(request.Config ?? new())),
-            context.CancellationToken)).OrThrow().ToPublicProto());
+            transaction => RouteCommands.Configure(transaction, settings => Apply(settings, change)),
+            context.CancellationToken)).OrThrow().ToPublicProto();
+    });
 
-    private IEnumerable<V1.ListedRoute> Describe(StoreSnapshot view, RouteTable table, ServiceRoutes service)
+    /// <summary>A server ignores the binding of an account that exists, so another binding needs another account.</summary>
+    private static RouteSettings Apply(RouteSettings present, V1.RouteConfig change)
+    {
+        RouteSettings next = present.With(change);
+        if (next.Acme.EabKeyId.Length == 0 || next.Acme.EabKeyId == present.Acme.EabKeyId) return next;
+        using System.Security.Cryptography.ECDsa key = SiteRoot.NewKey();
+        return next with { AccountKey = key.ExportPkcs8PrivateKeyPem() };
+    }
+
+    private static V1.RouteRemark NoteForeignCover(StoreSnapshot view, SitePlan site) => new()
+    {
+        Service = view.GetService(site.Service)?.Spec.Name ?? "",
+        Text = $"{site.Host} does not use the certificate of another stack that covers it: to share a certificate, "
+            + "store it with 'cluster secret create', outside stacks",
+    };
+
+    private static IEnumerable<V1.ListedRoute> Describe(StoreSnapshot view, Dictionary<string, SitePlan> sites, ServiceRoutes service)
     {
         TaskRecord[] tasks =
             [.. view.TasksOfService(service.Id).Where(static task => task.DesiredState == TaskState.Running)];
@@ -70,13 +94,13 @@ internal sealed class RouteControlService(
                 HealthyTasks = healthy,
                 Tasks = tasks.Length,
             };
-            if (route.EndsTls) AddCertificate(listed, view, table, route.Host);
+            if (route.EndsTls) AddCertificate(listed, sites, route.Host);
             yield return listed;
         }
     }
 
     /// <summary>Its tasks are the managers.</summary>
-    private V1.ListedRoute DescribeDashboard(StoreSnapshot view, RouteTable table)
+    private static V1.ListedRoute DescribeDashboard(StoreSnapshot view, Dictionary<string, SitePlan> sites)
     {
         string host = RouteCommands.SettingsOf(view).DashboardHost;
         V1.ListedRoute listed = new()
@@ -86,21 +110,18 @@ internal sealed class RouteControlService(
             HealthyTasks = view.Managers.Count(static node => node.Status.State != NodeState.Down),
             Tasks = view.Managers.Count(),
         };
-        AddCertificate(listed, view, table, host);
+        AddCertificate(listed, sites, host);
         return listed;
     }
 
-    private void AddCertificate(V1.ListedRoute listed, StoreSnapshot view, RouteTable table, string host)
+    private static void AddCertificate(V1.ListedRoute listed, Dictionary<string, SitePlan> sites, string host)
     {
-        string? own = table.Services.SelectMany(static service => service.Routes)
-            .FirstOrDefault(route => route.Host == host && route.Certificate.Length > 0)?.Certificate;
-        SiteValidity? validity =
-            SiteValidity.Of(view.FindSecretByName(SecretKind.Secret, own ?? SiteFile.NameOf(host)));
-        listed.CertificateError = own is null
-            ? certifier.ErrorOf(host, RouteCommands.SettingsOf(view))
-            : validity is null ? $"secret {own} contains no PEM certificate" : "";
-        if (validity is null) return;
-        listed.Issuer = own is not null ? $"secret {own}" : validity.Issuer.Length > 0 ? validity.Issuer : "cluster";
-        listed.NotAfterTicks = validity.NotAfter.UtcTicks;
+        if (!sites.TryGetValue(host, out SitePlan? site)) return;
+        IEnumerable<string> wildcardErrors = listed.Route.CertificateDomains.Select(domain => sites[domain])
+            .Where(static wildcard => wildcard.Error.Length > 0).Select(static wildcard => $"{wildcard.Host}: {wildcard.Error}");
+        listed.CertificateError = site.Error.Length > 0 ? site.Error : wildcardErrors.FirstOrDefault("");
+        listed.Issuer = site.Issuer;
+        listed.CertificateWildcard = site.Wildcard;
+        listed.NotAfterTicks = site.Present?.NotAfter.UtcTicks ?? 0;
     }
 }

@@ -1,8 +1,6 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
-using Cluster.Model.Objects;
 using Cluster.Model.Routes;
 
 namespace Cluster.Manager.Routes;
@@ -59,39 +57,5 @@ internal static class SiteRoot
         if (IPAddress.TryParse(host, out IPAddress? address)) names.AddIpAddress(address);
         else names.AddDnsName(host);
         return names.Build();
-    }
-}
-
-/// <summary>The times of the first certificate in a secret.</summary>
-/// <param name="Issuer">The URL of the ACME server; empty for any other certificate.</param>
-internal sealed record SiteValidity(string Issuer, DateTimeOffset NotBefore, DateTimeOffset NotAfter)
-{
-    private static readonly System.Runtime.CompilerServices.ConditionalWeakTable<SecretRecord,
-        SiteValidity?> Known = [];
-
-    /// <summary>A third of its life is left then, which gives a failing order many more attempts.</summary>
-    public DateTimeOffset RenewAt => NotAfter - ((NotAfter - NotBefore) / 3);
-
-    /// <summary>
-    /// Whether the cluster's own root must issue one in its place. An ordered certificate was dated by its server, so if
-    /// it has not begun, this machine's clock is at fault.
-    /// </summary>
-    public bool NeedsReplacement(DateTimeOffset now) => Issuer.Length > 0 ? now >= NotAfter : now < NotBefore || now >= RenewAt;
-
-    /// <summary>Returns null if there is no secret, or no certificate in it.</summary>
-    public static SiteValidity? Of(SecretRecord? secret) => secret is null ? null : Known.GetValue(secret, Read);
-
-    private static SiteValidity? Read(SecretRecord secret)
-    {
-        try
-        {
-            using X509Certificate2 first =
-                X509Certificate2.CreateFromPem(Encoding.UTF8.GetString(secret.Content.AsSpan()));
-            return new(secret.Labels.Get(SiteFile.IssuerLabel) ?? "", first.NotBefore, first.NotAfter);
-        }
-        catch (CryptographicException)
-        {
-            return null;
-        }
     }
 }

@@ -17,6 +17,8 @@ public sealed record RouteSettings
 
     public AcmeChallenge Challenge { get; init; }
 
+    public AcmeOptions Acme { get; init; } = AcmeOptions.None;
+
     public bool ReadsTraefikLabels { get; init; }
 
     /// <summary>
@@ -74,6 +76,14 @@ public sealed record SiteFile(SecretId Id, string Name, ImmutableArray<byte> Con
     /// The label of a site's secret that has the URL of the ACME server. Absent for the cluster's own root.
     /// </summary>
     public const string IssuerLabel = "cluster.site.issuer";
+
+    /// <summary>The label of a site's secret that is a copy: the name of the secret whose certificate covers the host.</summary>
+    public const string SourceLabel = "cluster.site.source";
+
+    /// <summary>Begins the names of secrets like <see cref="Challenge"/>, one for each host. Older proxies ignore them.</summary>
+    public const string ChallengePrefix = Prefix + "challenge:";
+
+    public static string NameOfChallenge(string host) => ChallengePrefix + host;
 
     /// <summary>Returns the name of the secret with the certificate chain and the key of a host.</summary>
     public static string NameOf(string host) => Prefix + host;

@@ -68,7 +68,8 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
         V1.ProxyStatus status = new()
         {
             Problems = { _secrets.Problems, await ListenAsync() },
-            Challenge = _secrets.Challenge?.Token ?? "",
+            Challenge = _secrets.Challenges.LastOrDefault()?.Token ?? "",
+            Challenges = { _secrets.Challenges.Select(static challenge => challenge.Token) },
             AccessLogError = _accessLog.Error,
             Counters = { request.ReadCounters ? _pools.Values.SelectMany(static pool => pool.ReadCounters()) : [] },
         };
@@ -228,7 +229,7 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
         if (port == RouteSpec.HttpsPort)
         {
             listen.Use(next => connection =>
-                _map.HasPassthrough || _secrets.Challenge is not null ? SortAsync(connection, next) : next(connection));
+                _map.HasPassthrough || _secrets.Challenges.Length > 0 ? SortAsync(connection, next) : next(connection));
             listen.UseHttps(
                 new TlsHandshakeCallbackOptions { OnConnection = Handshake, HandshakeTimeout = HandshakeTimeout });
         }
@@ -249,7 +250,7 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
         ClientHello hello;
         using (CancellationTokenSource timeout = new(HandshakeTimeout, time))
             hello = await ClientHello.PeekAsync(connection.Transport.Input, timeout.Token);
-        if (hello.IsChallenge && _secrets.Challenge is { } challenge && challenge.Host == hello.Name)
+        if (hello.IsChallenge && _secrets.ChallengeOfHost(hello.Name) is { } challenge)
             connection.Features.Set(challenge);
         else if (_map.Of(hello.Name).Where(static route => route.Spec.Tls != RouteTls.Off)
             .MinBy(static route =>
@@ -288,7 +289,7 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
             : RequestHandler.Unmapped(((IPEndPoint)context.Connection.LocalEndPoint!).Address).ToString();
         return new(new SslServerAuthenticationOptions
         {
-            ServerCertificateContext = _secrets.For(_map.Of(name))
+            ServerCertificateContext = _secrets.For(name, _map.Of(name))
                 ?? throw RefuseHandshake(context.Connection, name),
             EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
         });

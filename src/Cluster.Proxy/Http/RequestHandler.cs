@@ -63,7 +63,8 @@ internal sealed class RequestHandler(
 
         if (RequestSyntax.Refusal(http, target) is { } refusal) return request.RespondAsync(refusal.Status, refusal.Reason);
 
-        if (secrets().Challenge is { } challenge && target == ChallengePath + challenge.Token)
+        if (target.StartsWith(ChallengePath, StringComparison.Ordinal)
+            && secrets().ChallengeOfToken(target[ChallengePath.Length..]) is { } challenge)
         {
             request.Reason = "ACME challenge";
             return request.Http.Response.WriteAsync(challenge.KeyAuthorization, request.Http.RequestAborted);

@@ -8,7 +8,7 @@ using Cluster.Proxy.Routing;
 namespace Cluster.Proxy.Tls;
 
 /// <summary>
-/// The certificates of all routes, and the present ACME challenge. They exist only in memory. Immutable.
+/// The certificates of all routes, and the present ACME challenges. They exist only in memory. Immutable.
 /// </summary>
 internal sealed class SiteSecrets
 {
@@ -18,7 +18,7 @@ internal sealed class SiteSecrets
     private readonly Dictionary<(string Chain, string Key),
         (string Pem, SslStreamCertificateContext Context)> _certificates = [];
 
-    public SiteChallenge? Challenge { get; private init; }
+    public SiteChallenge[] Challenges { get; private init; } = [];
 
     public List<string> Problems { get; } = [];
 
@@ -26,15 +26,12 @@ internal sealed class SiteSecrets
     /// <param name="contents">The text of each secret, by its name.</param>
     public SiteSecrets Next(RouteMap map, IReadOnlyDictionary<string, string> contents, TimeProvider time)
     {
-        SiteChallenge? challenge = contents.GetValueOrDefault(SiteFile.Challenge)?.Split(' ') is [var host, var answer]
-            ? new(host, answer, time)
-            : null;
-        SiteSecrets next = new() { Challenge = challenge };
+        SiteSecrets next = new() { Challenges = [.. ReadChallenges(contents, time)] };
         foreach ((string Chain, string Key) names in map.Routes.Where(static route => route.Spec.EndsTls)
-            .Select(NamesOf).Distinct())
+            .SelectMany(static route => route.Spec.CertificateDomains.Select(NamesOf).Append(NamesOf(route))).Distinct())
         {
             if (!contents.TryGetValue(names.Chain, out string? pem)) continue;
-            pem += "\n" + contents.GetValueOrDefault(names.Key);
+            pem = $"{pem}\n{contents.GetValueOrDefault(names.Key)}".Replace("\uFEFF", "", StringComparison.Ordinal);
             try
             {
                 next._certificates[names] = _certificates.TryGetValue(names, out var known) && known.Pem == pem
@@ -54,17 +51,41 @@ internal sealed class SiteSecrets
     /// <summary>
     /// Returns the certificate of the narrowest host among the routes of a name. Null if there is none.
     /// </summary>
-    public SslStreamCertificateContext? For(LiveRoute[] routes) => routes.Where(static route => route.Spec.EndsTls)
+    public SslStreamCertificateContext? For(string name, LiveRoute[] routes) => routes.Where(static route => route.Spec.EndsTls)
         .OrderBy(static route => route.Spec.Host.StartsWith('*'))
         .ThenByDescending(static route => route.Spec.Host.Length)
         .ThenBy(static route => route.Spec.Certificate.Length == 0)
-        .Select(route => _certificates.GetValueOrDefault(NamesOf(route)).Context)
+        .Select(route => WildcardFor(name, route) ?? _certificates.GetValueOrDefault(NamesOf(route)).Context)
         .FirstOrDefault(static context => context is not null);
+
+    public SiteChallenge? ChallengeOfHost(string host) => Array.Find(Challenges, challenge => challenge.Host == host);
+
+    public SiteChallenge? ChallengeOfToken(string token) => Array.Find(Challenges, challenge => challenge.Token == token);
+
+    /// <summary>The secret for older proxies comes last, because it may be left from an earlier order of the same host.</summary>
+    private static IEnumerable<SiteChallenge> ReadChallenges(IReadOnlyDictionary<string, string> contents, TimeProvider time)
+    {
+        IEnumerable<string> names = contents.Keys.Where(static name => name.StartsWith(SiteFile.ChallengePrefix, StringComparison.Ordinal));
+        foreach (string name in names.Append(SiteFile.Challenge))
+        {
+            if (contents.GetValueOrDefault(name)?.Split(' ') is [var host, var response]) yield return new(host, response, time);
+        }
+    }
+
+    /// <summary>The leader chooses the certificates of named hosts, but cannot know which names a route for any host gets.</summary>
+    private SslStreamCertificateContext? WildcardFor(string name, LiveRoute route)
+    {
+        int dot = name.IndexOf('.', StringComparison.Ordinal);
+        if (dot < 0 || route.Spec is not { Host: RouteSpec.AnyHost, Certificate: "" }) return null;
+        return _certificates.GetValueOrDefault(NamesOf($"*{name[dot..].ToLowerInvariant()}")).Context;
+    }
+
+    private static (string Chain, string Key) NamesOf(string host) => (SiteFile.NameOf(host), "");
 
     private static (string Chain, string Key) NamesOf(LiveRoute route) =>
         route.Spec.Certificate.Length > 0
             ? (route.Spec.Certificate, route.Spec.Key)
-            : (SiteFile.NameOf(route.Spec.Host), "");
+            : NamesOf(route.Spec.Host);
 
     private static SslStreamCertificateContext Load(string pem)
     {

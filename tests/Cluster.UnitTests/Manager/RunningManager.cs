@@ -71,9 +71,10 @@ internal sealed class RunningManager : IAsyncDisposable
     /// <param name="sequencer">Null: as a manager has it.</param>
     /// <param name="lockChanged">Is called on the event loop.</param>
     /// <param name="imageServices">Null: it serves no images and builds, like the first releases.</param>
+    /// <param name="configure">Changes other options.</param>
     public static async Task<RunningManager> StartAsync(
         TimeProvider? time = null, ILoggerFactory? loggers = null, SequencerOptions? sequencer = null, Action<ClusterLock>? lockChanged = null,
-        IReadOnlyList<ServerServiceDefinition>? imageServices = null)
+        IReadOnlyList<ServerServiceDefinition>? imageServices = null, Func<ManagerRoleOptions, ManagerRoleOptions>? configure = null)
     {
         time ??= TimeProvider.System;
         string directory = Directory.CreateTempSubdirectory("cluster-manager-").FullName;
@@ -102,6 +103,7 @@ internal sealed class RunningManager : IAsyncDisposable
             ImageServices = imageServices ?? [],
             LockChanged = lockChanged ?? (static _ => { }),
         };
+        options = configure?.Invoke(options) ?? options;
         RunningManager manager = new(directory, key, shown, options, cluster, node) { Limits = sequencer ?? new() };
         manager.Role = await ManagerRole.StartAsync(options, manager.Limits, CancellationToken.None);
         return manager;

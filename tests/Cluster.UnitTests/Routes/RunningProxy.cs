@@ -122,7 +122,8 @@ public abstract class RunningProxy : IAsyncLifetime
         RouteSpec[] specs = [.. routes.Select(route => route.Port > 0 ? route : route with { Port = TaskPort })];
         V1.ProxySecrets secrets =
             new() { Contents = { [SiteFile.Challenge] = ByteString.CopyFromUtf8("a.org token.account") } };
-        foreach (string host in specs.Where(static route => route.EndsTls).Select(static route => route.Host)
+        secrets.Contents[SiteFile.NameOfChallenge("b.org")] = ByteString.CopyFromUtf8("b.org second.account");
+        foreach (string host in specs.Where(static route => route.EndsTls).SelectMany(static route => route.CertificateDomains.Append(route.Host))
             .Distinct())
             secrets.Contents[SiteFile.NameOf(host)] =
                 ByteString.CopyFromUtf8(SiteRoot.Issue(_root, host, TimeProvider.System.GetUtcNow()));

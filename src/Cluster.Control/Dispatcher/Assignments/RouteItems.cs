@@ -26,8 +26,9 @@ internal static class RouteItems
         RouteTable table = RouteCommands.TableOf(view);
         if (table.Services.IsEmpty) return ItemGroup.Empty;
         IEnumerable<AssignmentItem> secrets = table.Services.SelectMany(static service => service.Routes)
-            .SelectMany(static route => new[] { route.Certificate, route.Key })
+            .SelectMany(static route => new[] { route.Certificate, route.Key }.Concat(route.CertificateDomains.Select(SiteFile.NameOf)))
             .Concat(table.CertifiedHosts.Select(SiteFile.NameOf)).Append(SiteFile.Challenge)
+            .Concat(table.CertifiedHosts.Append(RouteCommands.SettingsOf(view).DashboardHost).Select(SiteFile.NameOfChallenge))
             .Distinct(StringComparer.Ordinal)
             .Select(name => view.FindSecretByName(SecretKind.Secret, name)).OfType<SecretRecord>().Select(Of);
         IEnumerable<AssignmentItem> pages = table.Services.SelectMany(static service => service.Routes)

@@ -1,25 +1,31 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using Cluster.Manager.Routes.Acme;
 
-namespace Cluster.Manager.Routes;
+namespace Cluster.Manager.Routes.Dns01;
 
 /// <summary>
 /// Runs the owner's program for DNS-01: <c>PROGRAM present|cleanup NAME VALUE</c>, the arguments that lego's "exec"
 /// provider uses. The program returns when name servers have the TXT record. Disposing removes the record.
 /// </summary>
-internal sealed class DnsHook(string program, string host, TimeProvider time) : IAsyncDisposable
+/// <param name="turn">Held from the first call to the last, because a hook need not cope with several records.</param>
+internal sealed class DnsHook(string program, string host, SemaphoreSlim turn, TimeProvider time) : IChallengeSolver
 {
-    public const string Challenge = "dns-01";
-
     private static readonly TimeSpan CleanupTimeout = TimeSpan.FromSeconds(30);
 
     private string? _value;
 
-    public Task PresentAsync(string value, CancellationToken ct) => RunAsync("present", _value = value, ct);
+    public async Task PresentAsync(string token, string keyAuthorization, CancellationToken ct)
+    {
+        await turn.WaitAsync(ct);
+        _value = AcmeConnection.Digest(keyAuthorization);
+        await RunAsync("present", _value, ct);
+    }
 
     public async ValueTask DisposeAsync()
     {
-        if (_value is null) return;
+        if (_value is null)
+            return;
         using CancellationTokenSource timeout = new(CleanupTimeout, time);
         try
         {
@@ -29,20 +35,26 @@ internal sealed class DnsHook(string program, string host, TimeProvider time) : 
         {
             // A record that is left behind proves nothing any more.
         }
+        finally
+        {
+            turn.Release();
+        }
     }
 
     private async Task RunAsync(string verb, string value, CancellationToken ct)
     {
-        string name = $"_acme-challenge.{host.TrimStart('*').TrimStart('.')}.";
-        using Process process =
-            Process.Start(new ProcessStartInfo(program, [verb, name, value]) { RedirectStandardError = true })!;
+        string name = $"_acme-challenge.{DnsSolvers.DomainOf(host)}.";
+        using Process process = Process.Start(
+            new ProcessStartInfo(program, [verb, name, value]) { RedirectStandardError = true }
+        )!;
         try
         {
             string errors = await process.StandardError.ReadToEndAsync(ct);
             await process.WaitForExitAsync(ct);
             if (process.ExitCode != 0)
                 throw new AcmeException(
-                    $"{program} has exited with code {process.ExitCode}: {errors.Trim().Split('\n')[^1]}");
+                    $"{program} has exited with code {process.ExitCode}: {errors.Trim().Split('\n')[^1]}"
+                );
         }
         catch (OperationCanceledException)
         {

@@ -1,0 +1,139 @@
+using Cluster.Api.V1;
+using Grpc.Core;
+using Xunit;
+using Task = System.Threading.Tasks.Task;
+
+namespace Cluster.UnitTests.Routes.Certificates;
+
+/// <summary>A real manager orders wildcards from real Pebble, through real lego and through a hook.</summary>
+[Needs("lego", "pebble", "pebble-challtestsrv", "curl")]
+public sealed class DnsChallengeTests : IAsyncLifetime
+{
+    private const string Route = "x.d.test,cert-domain=*.d.test";
+
+    private CertifyingManager Leader { get; } = new();
+
+    private LoopbackPebble Pebble { get; } = new();
+
+    public async Task InitializeAsync()
+    {
+        await Leader.StartAsync();
+        await Pebble.StartAsync(Leader.Folder);
+        await Leader.ConfigureAsync(
+            new()
+            {
+                AcmeServer = Pebble.DirectoryUrl,
+                AcmeRoots = Pebble.Pem,
+                Challenge = RouteChallenge.Dns,
+            }
+        );
+    }
+
+    public async Task DisposeAsync()
+    {
+        await Pebble.DisposeAsync();
+        await Leader.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task Lego_gets_one_wildcard_for_all_covered_names()
+    {
+        await BindAsync(LoopbackPebble.Key);
+        string login = $"HTTPREQ_ENDPOINT={Pebble.ApiUrl}\r\nHTTPREQ_POLLING_INTERVAL=1\r\nHTTPREQ_USERNAME=me\r\n";
+        await UseAsync("httpreq", "wrong", $"{login}HTTPREQ_PASSWORD=wrong-password");
+        await Leader.AddAsync(Route, "y.d.test");
+        Assert.Matches(
+            @"waits for \*.d.test: dns-01: lego: .*unknown login me:\*\*\*",
+            await Leader.WaitForErrorAsync("y.d.test")
+        );
+
+        await UseAsync(
+            "httpreq",
+            "right",
+            $"\uFEFF# DNS\r\n{login}export HTTPREQ_PASSWORD='{LoopbackPebble.Password}'\r\n"
+        );
+
+        await AssertWildcardAsync("x.d.test");
+        await AssertWildcardAsync("y.d.test");
+        await CertifyingManager.WaitAsync(
+            () => Task.FromResult(Directory.GetFileSystemEntries(Leader.LegoDirectory)),
+            static files => files.Length == 0
+        );
+    }
+
+    [Fact]
+    public async Task Unusable_providers_and_variables_are_explained()
+    {
+        RpcException unknown = await Assert.ThrowsAsync<RpcException>(() => UseAsync("nope", "a", "A=b"));
+        Assert.Matches("lego has no DNS provider 'nope'", unknown.Message);
+        foreach (string name in new[] { "LD_PRELOAD", "PATH", "EXEC_PATH", "LEGO_DEPLOY_HOOK", "RFC2136_TSIG_FILE" })
+        {
+            RpcException refused = await Assert.ThrowsAsync<RpcException>(() =>
+                UseAsync("rfc2136", name, $"RFC2136_TTL=1\n{name}=private")
+            );
+            Assert.Matches("line 2: .*; use .*RFC2136_NAMESERVER", refused.Message);
+            Assert.DoesNotMatch("private", refused.Message);
+        }
+
+        // A build that has this provider stops at the missing credentials, before it calls anything.
+        await BindAsync(LoopbackPebble.Key);
+        await UseAsync("cloudflare", "empty", "# none");
+        await Leader.AddAsync(Route);
+        Assert.Matches("built without provider cloudflare|credentials", await Leader.WaitForErrorAsync("x.d.test"));
+    }
+
+    [Fact]
+    public async Task The_hook_gets_a_wildcard_once_the_account_is_bound()
+    {
+        string script = $$"""
+            #!/bin/sh
+            curl -fsS --noproxy '*' -u me:{{LoopbackPebble.Password}} -d "{\"fqdn\":\"$2\",\"value\":\"$3\"}" {{Pebble.ApiUrl}}/$1
+            """;
+        await File.WriteAllTextAsync(Leader.Hook, script);
+        File.SetUnixFileMode(Leader.Hook, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        string service = await Leader.AddAsync(Route);
+        Assert.Matches("requires external account binding", await Leader.WaitForErrorAsync("x.d.test"));
+        await BindAsync(new string('A', 44));
+        Assert.Matches("verif", await Leader.WaitForErrorAsync("x.d.test"));
+        await Leader.RemoveAsync(service);
+
+        RouteConfig shown = await BindAsync(LoopbackPebble.Key);
+        await Leader.RestartAsync();
+        await Leader.AddAsync(Route);
+
+        await AssertWildcardAsync("x.d.test");
+        Assert.DoesNotMatch(LoopbackPebble.Key, shown.ToString());
+    }
+
+    private Task<RouteConfig> BindAsync(string key) =>
+        Leader.ConfigureAsync(
+            new()
+            {
+                Acme = new() { EabKeyId = LoopbackPebble.KeyId, EabKey = key },
+            }
+        );
+
+    private async Task UseAsync(string provider, string secret, string variables)
+    {
+        await Leader.AddSecretAsync(secret, variables);
+        AcmeConfig acme = new()
+        {
+            DnsProvider = provider,
+            DnsSecret = secret,
+            DnsResolvers = Pebble.Resolver,
+            DnsWaitTicks = 1,
+        };
+        await Leader.ConfigureAsync(new() { Acme = acme });
+    }
+
+    private async Task AssertWildcardAsync(string host)
+    {
+        ListedRoute listed = await Leader.WaitForAsync(host, route =>
+            route.Issuer == Pebble.DirectoryUrl || route.CertificateError.Length > 0
+        );
+        Assert.True(listed.CertificateError.Length == 0, listed.CertificateError);
+        Assert.Equal("*.d.test", listed.CertificateWildcard);
+        await CertifyingManager.WaitAsync(() => Task.FromResult(Pebble.Calls.Count), static count => count >= 2);
+        Assert.Equal(["present _acme-challenge.d.test.", "cleanup _acme-challenge.d.test."], Pebble.Calls);
+    }
+}

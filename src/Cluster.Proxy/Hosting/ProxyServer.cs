@@ -237,10 +237,10 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
         {
             listen.Use(next => connection => _map.Routes.FirstOrDefault(route => route.Spec.TcpPort == port) is { } route
                 ? StreamForwarder.RunAsync(connection, route, new(_accessLog, connection, "tcp", $"tcp:{port}") { Route = route })
-                : RespondIfHealthCheck(connection, next));
+                : RespondIfHealthCheckAsync(connection, next));
         }
 
-        Task RespondIfHealthCheck(ConnectionContext connection, ConnectionDelegate next) =>
+        Task RespondIfHealthCheckAsync(ConnectionContext connection, ConnectionDelegate next) =>
             port == _edge.HealthPort ? next(connection) : Task.CompletedTask;
     }
 

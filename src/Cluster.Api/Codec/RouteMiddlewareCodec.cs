@@ -188,15 +188,27 @@ internal static class RouteMiddlewareCodec
             KeepsMethod = proto.KeepMethod,
         };
 
-    private static V1.RouteAllowList Encode(AllowList model) => new() { Subnets = { model.Subnets } };
+    private static V1.RouteAllowList Encode(AllowList model) =>
+        new() { Subnets = { model.Subnets }, ForForwardedClient = model.IsForForwardedClient };
 
-    private static AllowList Decode(V1.RouteAllowList proto) => new() { Subnets = FieldReader.Texts(proto.Subnets) };
+    private static AllowList Decode(V1.RouteAllowList proto) =>
+        new() { Subnets = FieldReader.Texts(proto.Subnets), IsForForwardedClient = proto.ForForwardedClient };
 
     private static V1.RouteBasicAuth Encode(BasicAuth model) =>
-        new() { Users = { model.Users }, UserHeader = model.UserHeader };
+        new()
+        {
+            Users = { model.Users },
+            UserHeader = model.UserHeader,
+            Realm = model.Realm,
+        };
 
     private static BasicAuth Decode(V1.RouteBasicAuth proto) =>
-        new() { Users = FieldReader.Texts(proto.Users), UserHeader = proto.UserHeader };
+        new()
+        {
+            Users = FieldReader.Texts(proto.Users),
+            UserHeader = proto.UserHeader,
+            Realm = proto.Realm,
+        };
 
     private static V1.RouteHeaderChanges Encode(HeaderChanges model) =>
         new() { Request = { model.Request }, Response = { model.Response } };

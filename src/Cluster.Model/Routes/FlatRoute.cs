@@ -15,9 +15,21 @@ internal static class FlatRoute
         return flat.IsOk && RouteValidator.Validate(flat.Value) is null ? flat.Value : null;
     }
 
-    /// <summary>Whether the fixed order has the same effect as that of the list.</summary>
-    public static bool KeepsOrder(ValueList<RouteMiddleware> steps) =>
-        steps.Index().All(later => steps.Take(later.Index).All(earlier => KeepsOrder(earlier, later.Item)));
+    /// <summary>Whether the fields, if they can hold the steps, have the same effect.</summary>
+    public static bool IsExactFor(ValueList<RouteMiddleware> steps)
+    {
+        // The field's response headers are also on the responses of earlier steps, such as the redirect to HTTPS.
+        if (
+            steps.Any(static step =>
+                step is HeaderChanges { Response.IsEmpty: false } or BasicAuth { Realm.Length: > 0 }
+            )
+        )
+        {
+            return false;
+        }
+
+        return steps.Index().All(later => steps.Take(later.Index).All(earlier => KeepsOrder(earlier, later.Item)));
+    }
 
     public static Result<RouteSpec> Add(RouteSpec route, IEnumerable<RouteMiddleware> steps)
     {
@@ -49,7 +61,8 @@ internal static class FlatRoute
             Redirect or HeaderChanges or PathRewrite { HasPatterns: false } or { IsOptional: true } => null,
 
             // An empty list in a field would admit everybody.
-            BasicAuth { UserHeader: "", Users.IsEmpty: false } or AllowList { Subnets.IsEmpty: false } => null,
+            BasicAuth { UserHeader: "", Users.IsEmpty: false }
+            or AllowList { Subnets.IsEmpty: false, IsForForwardedClient: false } => null,
             _ => "it is not supported",
         };
     }
@@ -78,16 +91,10 @@ internal static class FlatRoute
     private static bool KeepsOrder(RouteMiddleware earlier, RouteMiddleware later) =>
         (earlier, later) switch
         {
-            // Of two steps that set a response header, the earlier one has the last word.
-            (HeaderChanges first, HeaderChanges second) => !ResponseNames(first).Intersect(ResponseNames(second)).Any(),
-            (HeaderChanges changes, BasicAuth or RateLimit or ConcurrencyLimit) => changes.Request.IsEmpty,
-            (HeaderChanges, Cors) => false,
-            (HeaderChanges or Compression, _) or (_, HeaderChanges or Compression or PathRewrite) => true,
+            (Compression, _) or (_, HeaderChanges or Compression or PathRewrite) => true,
+            (HeaderChanges, _) => false,
             (_, Redirect) => earlier is AllowList,
             (_, AllowList) => earlier is PathRewrite,
             _ => earlier is not BasicAuth,
         };
-
-    private static IEnumerable<string> ResponseNames(HeaderChanges changes) =>
-        changes.Response.Select(static line => line.Split(':')[0].ToUpperInvariant());
 }

@@ -24,6 +24,9 @@ internal sealed class ProxiedRequest(HttpContext http, IHttpForwarder forwarder,
     /// <summary>A timestamp of <see cref="Time"/>.</summary>
     public long Began { get; } = time.GetTimestamp();
 
+    /// <summary>The sender of the connection, or the one that its PROXY header names. Traefik's rules judge this address.</summary>
+    public IPAddress Peer => RequestHandler.Unmapped(http.Connection.RemoteIpAddress!);
+
     public IPAddress Client { get; set; } = RequestHandler.Unmapped(http.Connection.RemoteIpAddress!);
 
     /// <summary>The path and query as the client sent them.</summary>

@@ -3,6 +3,7 @@ using Cluster.Proxy.Http;
 using Cluster.Proxy.Routing;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Net.Http.Headers;
 
 namespace Cluster.Proxy.Middlewares;
 
@@ -18,7 +19,18 @@ internal static class GuardSteps
     public static RequestStep Allow(AllowList options, RequestStep next)
     {
         Subnets allowed = new(options.Subnets);
-        return request => allowed.Contains(request.Client) ? next(request) : RefuseAsync(request);
+        return request => Admits(request) ? next(request) : RefuseAsync(request);
+
+        bool Admits(ProxiedRequest request)
+        {
+            if (!options.IsForForwardedClient)
+            {
+                return allowed.Contains(request.Peer);
+            }
+
+            bool isForwarded = !request.Client.Equals(request.Peer);
+            return isForwarded && allowed.Contains(request.Client);
+        }
     }
 
     public static RequestStep Authenticate(BasicAuth options, RequestStep next)
@@ -31,7 +43,7 @@ internal static class GuardSteps
             string login = headers.Authorization.ToString();
             if (!await users.AcceptsAsync(login, request.Http.RequestAborted))
             {
-                request.Http.Response.Headers.WWWAuthenticate = "Basic realm=\"Restricted\", charset=\"UTF-8\"";
+                request.Http.Response.Headers.WWWAuthenticate = ChallengeOf(options, request.Route!.Spec);
                 string reason = login.Length == 0 ? "basic auth: no password" : "basic auth: wrong user or password";
                 await request.RespondAsync(StatusCodes.Status401Unauthorized, reason);
                 return;
@@ -62,4 +74,15 @@ internal static class GuardSteps
 
             return next(request);
         };
+
+    /// <summary>Browsers keep passwords by realm, so a router has the one that it had in Traefik.</summary>
+    private static string ChallengeOf(BasicAuth options, RouteSpec route)
+    {
+        if (options.Realm.Length > 0)
+        {
+            return $"Basic realm={HeaderUtilities.EscapeAsQuotedString(options.Realm)}";
+        }
+
+        return route.Priority > 0 ? "Basic realm=\"traefik\"" : "Basic realm=\"Restricted\", charset=\"UTF-8\"";
+    }
 }

@@ -13,7 +13,7 @@ internal sealed class RuleRequest(ProxiedRequest request, string path) : IRuleRe
 
     public string Method => IsHttp2WebSocket ? HttpMethods.Get : request.Http.Request.Method;
 
-    public IPAddress Client => request.Client;
+    public IPAddress Client => request.Peer;
 
     /// <summary>The task gets such a request as a GET with Upgrade, so that is what rules must judge.</summary>
     private bool IsHttp2WebSocket => HttpMethods.IsConnect(request.Http.Request.Method);

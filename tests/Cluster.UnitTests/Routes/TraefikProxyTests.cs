@@ -82,6 +82,40 @@ public sealed class TraefikProxyTests : RunningProxy
         Assert.Equal(expected, await VisitAsync("http://a.org" + path));
     }
 
+    [Theory]
+    [InlineData("127.0.0.1", "127.0.0.1", "200 /")]
+    [InlineData("127.0.0.1", "192.0.2.1", "403")]
+    [InlineData("127.0.0.1", "192.0.2.1 ipstrategy.depth=1", "200 /")]
+    [InlineData("127.0.0.1", "127.0.0.1 ipstrategy.depth=1", "403")]
+    [InlineData("127.0.0.9", "0.0.0.0/0 ipstrategy.depth=1", "403")]
+    public async Task An_allow_list_judges_the_peer_unless_it_has_a_depth(string trusted, string range, string expected)
+    {
+        Assigned = Assigned with { Settings = new() { TrustedProxies = [trusted] } };
+        await DeployAsync(SiteWith(["ipallowlist.sourcerange=" + range]));
+        Client.DefaultRequestHeaders.Add("X-Forwarded-For", "192.0.2.1");
+        Assert.Equal(expected, await VisitAsync("http://a.org/"));
+    }
+
+    [Theory]
+    [InlineData("404", "200", "/x")]
+    [InlineData("200-204,500", "200", "/200.html")]
+    [InlineData("200-599 statusRewrites.200-201=503", "503", "/503.html")]
+    public async Task Shows_the_error_page_of_a_traefik_service(string statuses, string status, string page)
+    {
+        string errors = "errors.service=pages query={status}.html status=" + statuses;
+        await DeployAsync(
+            SiteWith([errors], $"http.services.pages.loadbalancer.server.port={TaskPort}") with
+            {
+                Name = "web",
+            }
+        );
+        using HttpResponseMessage response = await Client.GetAsync(new Uri("http://a.org/x"));
+        Assert.Equal(
+            (status, $"127.0.0.1 {page} 0"),
+            ($"{(int)response.StatusCode}", await response.Content.ReadAsStringAsync())
+        );
+    }
+
     private async Task DeployAsync(ServiceSpec site)
     {
         TraefikCluster cluster = new(isExtended: true, site);

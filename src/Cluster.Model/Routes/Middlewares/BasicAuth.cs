@@ -8,9 +8,13 @@ public sealed record BasicAuth : RouteMiddleware
     /// <summary>The header in which the task gets the user's name, or empty.</summary>
     public string UserHeader { get; init; } = "";
 
+    /// <summary>Empty for the default.</summary>
+    public string Realm { get; init; } = "";
+
     public override bool IsGuard => true;
 
-    internal override void Write(OptionWriter options) => options.Each("auth", Users).Text("auth-header", UserHeader);
+    internal override void Write(OptionWriter options) =>
+        options.Each("auth", Users).Text("auth-header", UserHeader).Text("auth-realm", Realm);
 
     internal override string? FindProblem()
     {
@@ -20,6 +24,7 @@ public sealed record BasicAuth : RouteMiddleware
         }
 
         ValueList<string> headers = UserHeader.Length == 0 ? [] : [UserHeader + ":"];
-        return RouteValidator.Lists(new RouteSpec { Users = Users, RequestHeaders = headers });
+        return RouteValidator.Lists(new RouteSpec { Users = Users, RequestHeaders = headers })
+            ?? OptionChecks.Texts("auth-realm", [Realm]);
     }
 }

@@ -78,7 +78,7 @@ internal sealed class TraefikMiddlewares(bool isExtended)
             route = next.Value;
         }
 
-        bool mayBeFlat = !route.Middlewares.IsEmpty && FlatRoute.KeepsOrder(route.Middlewares);
+        bool mayBeFlat = !route.Middlewares.IsEmpty && FlatRoute.IsExactFor(route.Middlewares);
         return mayBeFlat ? FlatRoute.Of(route) ?? route : route;
     }
 

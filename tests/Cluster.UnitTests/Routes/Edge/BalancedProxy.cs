@@ -32,7 +32,13 @@ public abstract class BalancedProxy : RunningProxy
     {
         IEnumerable<RouteSpec> specs = routes
             .Select(static text => RouteSyntax.Parse(text).Value)
-            .Select(route => route with { Port = route.Port > 0 ? route.Port : TaskPort, Priority = route.Host == "label.org" ? 1 : 0 });
+            .Select(route =>
+                route with
+                {
+                    Port = route.Port > 0 ? route.Port : TaskPort,
+                    Priority = route.Host == "label.org" ? 1 : 0,
+                }
+            );
         RoutedService web = new(
             new(new ServiceId(1), "web", [.. specs]),
             [(new TaskId(1), NetworkAddress.Parse("127.0.0.1"))]

@@ -35,20 +35,24 @@ internal static class GuardTranslation
             users = [.. users.GroupBy(static line => line.Split(':')[0]).Select(static lines => lines.Last())];
         }
 
-        options.Accept("realm");
         BasicAuth auth = new() { Users = users, UserHeader = options.Text("headerfield") ?? "" };
+
+        // A realm that the proxy cannot send is no reason to close a site.
+        if (options.Text("realm") is { } realm && RouteValidator.IsText(realm))
+        {
+            auth = auth with { Realm = realm };
+        }
+
         return options.Switch("removeheader") ? [auth, new HeaderChanges { Request = ["Authorization:"] }] : [auth];
     }
 
     public static RouteMiddleware[] AllowList(MiddlewareOptions options)
     {
-        // With these Traefik refuses every direct client, while the proxy would judge it by its own address.
-        if (options.Number("ipstrategy.depth") > 0 || !options.List("ipstrategy.excludedips").IsEmpty)
+        // These skip hops that the cluster may not trust, and the proxy would take such a hop for the client.
+        long? depth = options.Number("ipstrategy.depth");
+        if (depth > 1 || !options.List("ipstrategy.excludedips").IsEmpty)
         {
-            options.Refuse(
-                "ipstrategy",
-                "is not supported: remove it, and make the load balancer a trusted proxy with 'cluster route config'"
-            );
+            options.Refuse("ipstrategy", "is supported only with depth=1: use that, and make each hop a trusted proxy");
         }
 
         options.Accept("ipstrategy");
@@ -58,7 +62,7 @@ internal static class GuardTranslation
             options.Refuse("sourcerange", "is missing");
         }
 
-        return [new AllowList { Subnets = subnets }];
+        return [new AllowList { Subnets = subnets, IsForForwardedClient = depth == 1 }];
     }
 
     /// <param name="options">Of a <c>forwardauth</c> middleware.</param>

@@ -112,6 +112,7 @@ public static class RouteCodec
             Acme = model.Acme.ToPublicProto(),
             Challenge = (V1.RouteChallenge)model.Challenge,
             TraefikLabels = model.ReadsTraefikLabels,
+            TraefikExtended = model.IsTraefikExtended,
             SiteRoot = model.SiteRoot,
         };
 
@@ -140,6 +141,6 @@ public static class RouteCodec
 
     internal static RouteSettings ToModel(Storage.Sites? proto) => proto?.Config is not { } config
         ? RouteSettings.Default
-        : RouteSettings.Default.With(config)
+        : new RouteSettings { IsTraefikExtended = config.TraefikExtended }.With(config)
             with { SiteRoot = config.SiteRoot, SiteRootKey = proto.SiteRootKey, AccountKey = proto.AccountKey };
 }

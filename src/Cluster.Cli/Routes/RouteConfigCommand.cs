@@ -49,6 +49,7 @@ internal sealed class RouteConfigCommand : CliCommand
             throw new CliException(Model.FeatureLevels.TooLow("the dashboard cannot have a route").Message);
         EdgeFlags.CheckApplied(change, config);
         if (change.TraefikLabels) await TraefikStacks.WarnOfAllAsync(daemon, Context, ct);
+        await TraefikStacks.WarnIfBasicAsync(Context, config);
         if (flags.GetValue(_root))
         {
             if (config.SiteRoot.Length == 0)

@@ -89,6 +89,14 @@ internal static class TraefikStacks
                 + "arguments had middlewares, redirects or constraints, deploy its stack now");
     }
 
+    public static async Task WarnIfBasicAsync(CliContext context, Api.V1.RouteConfig config)
+    {
+        if (config is { TraefikLabels: true, TraefikExtended: false })
+            await context.Error.WriteLineAsync(
+                "note: Traefik labels get the basic translation, without configuration files and newer middlewares. Once all managers "
+                + "are upgraded, 'cluster route ls' shows what running 'cluster route config --traefik-labels' again will change");
+    }
+
     /// <summary>Refuses a Traefik whose sites older managers would open to more clients.</summary>
     internal static void CheckReplaceable(ServiceSpec traefik)
     {

@@ -60,9 +60,6 @@ internal static class ServiceKeys
             runtime.Error($"'{name}' is not allowed: containers run with runc{(name == "nvidia" ? "; gpus: all gives them the GPUs" : "")}");
         foreach (Field group in (Field[])[service["cgroup"], service["cgroupns_mode"]])
             if (group.Choice(("private", true), ("host", false)) == false) group.Warn("this has no effect: a container sees its own cgroups only");
-
-        // Services on a shared network can reach all of each other's ports anyway.
-        service["expose"].Texts();
     }
 
     private static void ReadPullPolicy(Field pull) => pull.Parse<bool>(text =>

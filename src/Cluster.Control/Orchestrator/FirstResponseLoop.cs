@@ -41,11 +41,16 @@ internal sealed class FirstResponseLoop : IControlLoop
             return false;
         }
 
+        // Labels depend on Traefik's configuration, and on the middlewares of other services.
+        List<(ServiceId Id, ServiceSpec Spec)> others = RouteCommands.SettingsOf(view).IsTraefikExtended
+            ? RouteCommands.Candidates(view)
+            : [];
         RouteSpec[] routes =
         [
-            .. RouteTable
-                .Of([(service.Id, spec)], readsLabels)
-                .Services.SelectMany(static routed => routed.Routes)
+            .. RouteCommands
+                .Translate(view, [(service.Id, spec), .. others.Where(other => other.Id != service.Id)])
+                .Services.Where(routed => routed.Id == service.Id)
+                .SelectMany(static routed => routed.Routes)
                 .Where(ProbeStatus.CanFollow),
         ];
 

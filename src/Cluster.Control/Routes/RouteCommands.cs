@@ -21,8 +21,16 @@ public static class RouteCommands
     /// Returns the routes in effect. An automatic rollback can bring back a conflict; the older service wins.
     /// </summary>
     public static RouteTable TableOf(StoreView view) =>
-        RouteTable.Of(Candidates(view), SettingsOf(view).ReadsTraefikLabels).WithDashboard(SettingsOf(view).DashboardHost)
+        Translate(view, Candidates(view)).WithDashboard(SettingsOf(view).DashboardHost)
             .WithUpstreams(view.Services);
+
+    /// <summary>Returns the routes that these services would have, by default under the cluster's settings.</summary>
+    internal static RouteTable Translate(StoreView view, IReadOnlyList<(ServiceId Id, ServiceSpec Spec)> services, RouteSettings? settings = null)
+    {
+        settings ??= SettingsOf(view);
+        RouteTable table = RouteTable.Of(services, settings.ReadsTraefikLabels, settings.IsTraefikExtended, file => TraefikFiles.Find(view, file));
+        return settings.IsTraefikExtended ? TraefikPortChecks.WithoutTakenPorts(view, table, services) : table;
+    }
 
     public static Result<RouteSettings> Configure(
         WorkingTransaction transaction, Func<RouteSettings, RouteSettings> change)
@@ -38,9 +46,10 @@ public static class RouteCommands
         if (AcmeChecks.Check(transaction, settings.Acme) is { } unusable) return unusable;
         bool hasNewDashboardHost = settings.DashboardHost.Length > 0 && settings.DashboardHost != cluster.Routes.DashboardHost;
         if (hasNewDashboardHost && Login.DashboardRouteChecks.Check(transaction, settings.DashboardHost) is { } unfit) return unfit;
-        if (settings.ReadsTraefikLabels && !cluster.Routes.ReadsTraefikLabels)
+        bool becomesExtended = settings.IsTraefikExtended && !cluster.Routes.IsTraefikExtended;
+        if (becomesExtended || (settings.ReadsTraefikLabels && !cluster.Routes.ReadsTraefikLabels))
         {
-            RouteTable table = RouteTable.Of(Candidates(transaction, readsLabels: true), readsLabels: true);
+            RouteTable table = Translate(transaction, Candidates(transaction, settings), settings);
             foreach (ServiceRecord service in transaction.Services.Where(static service => !service.Removing))
             {
                 if (RouteChecks.PortsOf(service.Spec, table) is { } taken) return taken;
@@ -81,12 +90,16 @@ public static class RouteCommands
         static ServiceSpec? SpecOf(object? row) => row is ServiceRecord { Removing: false } service ? service.Spec : null;
     }
 
+    /// <summary>In the extended translation, the URL of a Traefik service can name any service.</summary>
+    internal static bool IsCandidate(ServiceSpec spec, RouteSettings settings) =>
+        RouteTable.DependsOn(spec, settings.ReadsTraefikLabels) || (settings.IsTraefikExtended && spec.Container.OneOff is null);
+
     /// <summary>Returns the services on which the routes depend, oldest first.</summary>
-    internal static List<(ServiceId Id, ServiceSpec Spec)> Candidates(StoreView view, bool readsLabels = false)
+    internal static List<(ServiceId Id, ServiceSpec Spec)> Candidates(StoreView view, RouteSettings? settings = null)
     {
-        readsLabels |= SettingsOf(view).ReadsTraefikLabels;
+        settings ??= SettingsOf(view);
         return [.. view.Services.Where(
-            service => !service.Removing && RouteTable.DependsOn(service.Spec, readsLabels))
+            service => !service.Removing && IsCandidate(service.Spec, settings))
             .OrderBy(static service => service.Meta.CreatedVersion)
             .Select(static service => (service.Id, service.Spec))];
     }
@@ -118,12 +131,12 @@ internal static class RouteChecks
         if (!isRouted && spec.Ports.IsEmpty) return null;
         List<(ServiceId Id, ServiceSpec Spec)> services = RouteCommands.Candidates(view);
         services.RemoveAll(other => other.Spec.Name == spec.Name);
-        RouteTable table = RouteTable.Of([.. services, (default, spec)], readsLabels).WithDashboard(RouteCommands.SettingsOf(view).DashboardHost);
+        RouteTable table = RouteCommands.Translate(view, [.. services, (default, spec)]).WithDashboard(RouteCommands.SettingsOf(view).DashboardHost);
         if (PortsOf(spec, table) is { } taken) return taken;
         if (!isRouted) return null;
 
         // The service's own routes, as they would be if no other service had any.
-        RouteTable own = RouteTable.Of([(default, spec), .. services], readsLabels);
+        RouteTable own = RouteCommands.Translate(view, [(default, spec), .. services]);
         own = own with { Services = [.. own.Services.Where(service => service.Name == spec.Name)] };
         foreach (RouteSpec route in own.Services.SelectMany(static service => service.Routes))
         {
@@ -170,6 +183,17 @@ internal static class RouteChecks
             route.ConflictsWith(other) && !(route.Redirect == RouteSpec.ToHttps && other.Redirect == RouteSpec.ToHttps);
         if (table.Services.FirstOrDefault(other => other.Name != spec.Name && other.Routes.Any(IsRival)) is { } holder)
             return $"is already used by service {holder.Name}: use another host or path";
+        if (FindPortProblem(view, route) is { } reserved) return reserved;
+        return new[] { route.Certificate, route.Key }
+            .FirstOrDefault(
+                name => name.Length > 0 && view.FindSecretByName(SecretKind.Secret, name) is null) is { } missing
+            ? $"needs secret {missing}, which does not exist: 'cluster secret create' stores it"
+            : null;
+    }
+
+    /// <summary>Says why the nodes cannot listen on the port of a TCP route; null if they can.</summary>
+    public static string? FindPortProblem(StoreView view, RouteSpec route)
+    {
         if (route.TcpPort > 0 && PublishedPortPool.OwnUseOf(view, route.TcpPort) is { } use)
             return $"needs a port that the nodes use for {use}";
         if (route.TcpPort is >= HostPortClaims.FirstDynamic and <= HostPortClaims.LastDynamic)
@@ -179,10 +203,6 @@ internal static class RouteChecks
             node => node.Manager?.Address.EndsWith(
                 $":{route.TcpPort}", StringComparison.Ordinal) == true) is { } manager)
             return $"needs the port of manager {manager.Spec.Name}";
-        return new[] { route.Certificate, route.Key }
-            .FirstOrDefault(
-                name => name.Length > 0 && view.FindSecretByName(SecretKind.Secret, name) is null) is { } missing
-            ? $"needs secret {missing}, which does not exist: 'cluster secret create' stores it"
-            : null;
+        return null;
     }
 }

@@ -1,4 +1,5 @@
 using Cluster.Model.Routes;
+using Cluster.Model.Routes.Middlewares;
 using Cluster.Model.Routes.Traefik;
 
 namespace Cluster.Control.Routes;
@@ -23,7 +24,7 @@ internal static class TraefikChecks
         }
 
         ServiceSpec[] others = ServicesExcept(view, leaving);
-        return Compare(traefiks[0].Name, before: [.. others, .. traefiks], after: others);
+        return Compare(view, traefiks[0].Name, before: [.. others, .. traefiks], after: others);
     }
 
     /// <summary>Checks a deployment that has pruned services. A Traefik in the new file replaces the old one.</summary>
@@ -50,7 +51,7 @@ internal static class TraefikChecks
         }
 
         ServiceSpec[] others = ServicesExcept(view, [present]);
-        return Compare(spec.Name, before: [.. others, present.Spec], after: [.. others, spec]);
+        return Compare(view, spec.Name, before: [.. others, present.Spec], after: [.. others, spec]);
     }
 
     private static ServiceSpec[] ServicesExcept(StoreView view, ServiceRecord[] excluded) =>
@@ -60,14 +61,14 @@ internal static class TraefikChecks
             .Select(static service => service.Spec)
             .ToArray();
 
-    private static ClusterError? Compare(string traefik, ServiceSpec[] before, ServiceSpec[] after)
+    private static ClusterError? Compare(StoreView view, string traefik, ServiceSpec[] before, ServiceSpec[] after)
     {
-        HashSet<RouteSpec> oldRoutes = [.. RoutesOf(before)];
-        RouteSpec[] newRoutes = RoutesOf(after);
+        HashSet<RouteSpec> oldRoutes = [.. RoutesOf(view, before)];
+        RouteSpec[] newRoutes = RoutesOf(view, after);
         RouteSpec[] lostGuards = [.. oldRoutes.Except(newRoutes).Where(IsLostGuard)];
         RouteSpec? exposed = newRoutes
             .Where(RouteProtection.ReachesTasks)
-            .FirstOrDefault(route => !WasServed(route) || lostGuards.Any(route.Overlaps));
+            .FirstOrDefault(route => !WasServed(route) || lostGuards.Any(guard => Covered(guard, route)));
         if (exposed is null)
         {
             return null;
@@ -87,9 +88,31 @@ internal static class TraefikChecks
             route.Protects() && !newRoutes.Contains(route with { Tls = RouteTls.Optional });
     }
 
-    private static RouteSpec[] RoutesOf(ServiceSpec[] services) =>
-        RouteTable
-            .Of([.. services.Select(static spec => (default(ServiceId), spec))], readsLabels: true)
+    /// <summary>The redirect of the lowest priority takes no request from a route that outranks it.</summary>
+    private static bool Covered(RouteSpec guard, RouteSpec route)
+    {
+        bool isFallback = guard with { IsPermanent = false } == TraefikService.FallbackRedirect;
+        return route.Overlaps(guard) && (!isFallback || route.Priority == guard.Priority);
+    }
+
+    /// <summary>Returns the routes without the options that protect nothing.</summary>
+    private static RouteSpec[] RoutesOf(StoreView view, ServiceSpec[] services) =>
+        RouteCommands
+            .Translate(view, [.. services.Select(static spec => (default(ServiceId), spec))])
             .Services.SelectMany(static service => service.Routes)
+            .Select(static route =>
+                route with
+                {
+                    Timeout = default,
+                    CertificateDomains = [],
+                    Middlewares =
+                    [
+                        .. route.Middlewares.Where(static step => step is not Compression).Select(WithoutCaller),
+                    ],
+                }
+            )
             .ToArray();
+
+    private static RouteMiddleware WithoutCaller(RouteMiddleware step) =>
+        step is UpstreamMiddleware caller ? caller with { Upstream = caller.Upstream with { Caller = "" } } : step;
 }

@@ -30,9 +30,9 @@ internal sealed class RouteControlService(
             Routes =
             {
                 table.Services.SelectMany(
-                    service => service.Id == DashboardRoute.Id ? [DescribeDashboard(view, sites)] : Describe(view, sites, service)),
+                    service => service.Id == DashboardRoute.Id ? [DescribeDashboard(view, sites)] : Describe(view, table, sites, service)),
             },
-            Notes = { table.Notes.Select(
+            Notes = { table.Notes.Concat(TraefikUpgrade.Preview(view)).Select(
                 static note => new V1.RouteRemark { Service = note.Service, Text = note.Text }) },
             NodeAddresses =
             {
@@ -57,14 +57,15 @@ internal sealed class RouteControlService(
         (await dns.CheckAsync(view, RouteCommands.SettingsOf(view).Acme.With(change.Acme), context.CancellationToken)).OrThrow();
         return (await control.SubmitAsync(
             authorizer.CallerOf(context).Actor,
-            transaction => RouteCommands.Configure(transaction, settings => Apply(settings, change)),
+            transaction => RouteCommands.Configure(transaction, settings => Apply(transaction, settings, change)),
             context.CancellationToken)).OrThrow().ToPublicProto();
     });
 
     /// <summary>A server ignores the binding of an account that exists, so another binding needs another account.</summary>
-    private static RouteSettings Apply(RouteSettings present, V1.RouteConfig change)
+    private static RouteSettings Apply(StoreView view, RouteSettings present, V1.RouteConfig change)
     {
         RouteSettings next = present.With(change);
+        if (change.HasTraefikLabels) next = TraefikUpgrade.Confirm(view, next);
         if (next.Acme.EabKeyId.Length == 0 || next.Acme.EabKeyId == present.Acme.EabKeyId) return next;
         using System.Security.Cryptography.ECDsa key = SiteRoot.NewKey();
         return next with { AccountKey = key.ExportPkcs8PrivateKeyPem() };
@@ -77,7 +78,7 @@ internal sealed class RouteControlService(
             + "store it with 'cluster secret create', outside stacks",
     };
 
-    private static IEnumerable<V1.ListedRoute> Describe(StoreSnapshot view, Dictionary<string, SitePlan> sites, ServiceRoutes service)
+    private static IEnumerable<V1.ListedRoute> Describe(StoreSnapshot view, RouteTable table, Dictionary<string, SitePlan> sites, ServiceRoutes service)
     {
         TaskRecord[] tasks =
             [.. view.TasksOfService(service.Id).Where(static task => task.DesiredState == TaskState.Running)];
@@ -87,7 +88,7 @@ internal sealed class RouteControlService(
         {
             V1.ListedRoute listed = new()
             {
-                Route = route.ToServedProto(),
+                Route = table.WithoutSecrets(route).ToServedProto(),
                 Service = service.Name,
                 FromLabels =
                     !view.GetService(service.Id)!.Spec.Routes.Any(own => own with { Port = route.Port, Middlewares = route.Middlewares } == route),

@@ -23,10 +23,10 @@ public static class RouteProtection
     public static bool ReachesTasks(this RouteSpec route)
     {
         bool alwaysRedirects = route.Redirect.Length > 0 && route.RedirectFrom.Length == 0;
-        bool redirectsRest = route.Middlewares.Any(static middleware =>
-            middleware is Redirect { From: "", To: not RouteSpec.ToHttps }
+        bool stopsRest = route.Middlewares.Any(static middleware =>
+            middleware is Redirect { From: "", To: not RouteSpec.ToHttps } or AllowList { Subnets.IsEmpty: true }
         );
-        return !route.IsClosed && !alwaysRedirects && !redirectsRest && route.FindRedirectToHttps() is null;
+        return !route.IsClosed && !alwaysRedirects && !stopsRest && route.FindRedirectToHttps() is null;
     }
 
     /// <summary>Returns the redirect to HTTPS with which a route for plain HTTP ends, or null.</summary>

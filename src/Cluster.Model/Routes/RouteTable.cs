@@ -43,6 +43,21 @@ public sealed record RouteTable(ValueList<ServiceRoutes> Services, ValueList<Rou
     /// <summary>The peers that Traefik's entry points trust, at most one entry for each port.</summary>
     public ValueList<Edge.EntryPointTrust> EntryPoints { get; init; } = [];
 
+    /// <summary>The users of routes that come from secrets, and so must not be shown.</summary>
+    internal ValueList<string> SecretUsers { get; init; } = [];
+
+    /// <summary>Returns a route of this table as readers may see it.</summary>
+    public RouteSpec WithoutSecrets(RouteSpec route)
+    {
+        return route with
+        {
+            Users = Hide(route.Users),
+            Middlewares = [.. route.Middlewares.Select(step => step is Middlewares.BasicAuth login ? login with { Users = Hide(login.Users) } : step)],
+        };
+
+        ValueList<string> Hide(ValueList<string> users) => [.. users.Select(user => SecretUsers.Contains(user) ? "***:***" : user)];
+    }
+
     /// <summary>Whether a service can have routes, which is cheaper to find out than the routes.</summary>
     public static bool MayHaveRoutes(ServiceSpec spec, bool readsLabels) =>
         !spec.Routes.IsEmpty || (readsLabels && TraefikLabels.AreOn(spec));
@@ -58,7 +73,7 @@ public sealed record RouteTable(ValueList<ServiceRoutes> Services, ValueList<Rou
     public static RouteTable Of(
         IReadOnlyList<(ServiceId Id, ServiceSpec Spec)> services, bool readsLabels, bool isExtended = false, TraefikFileLookup? files = null)
     {
-        TraefikRoutes? traefik = readsLabels ? new([.. services.Select(static service => service.Spec)], isExtended) : null;
+        TraefikRoutes? traefik = readsLabels ? new([.. services.Select(static service => service.Spec)], isExtended, files) : null;
         List<ServiceRoutes> routed = [];
         List<RouteNote> notes = [];
         Dictionary<string, List<(RouteSpec Route, string Service)>> taken = new(StringComparer.Ordinal);
@@ -90,7 +105,11 @@ public sealed record RouteTable(ValueList<ServiceRoutes> Services, ValueList<Rou
             notes.AddRange(remarks.Distinct(StringComparer.Ordinal).Select(text => new RouteNote(spec.Name, text)));
         }
 
-        return new(routed.ToValueList(), notes.ToValueList());
+        return new(routed.ToValueList(), notes.ToValueList())
+        {
+            EntryPoints = traefik?.Trust ?? [],
+            SecretUsers = [.. traefik?.SecretUsers ?? []],
+        };
     }
 
     /// <summary>

@@ -11,6 +11,7 @@ namespace Cluster.LabTests.Routes;
 public sealed class TraefikGuardTests(RouteLabFixture fixture, ITestOutputHelper output)
 {
     private const string Page = "guarded.test/cgi-bin/ready.cgi";
+    private const string FiledUrl = "https://filed.test/cgi-bin/ready.cgi";
 
     /// <summary>The hash is that of "password".</summary>
     private const string Proxy = """
@@ -24,24 +25,46 @@ public sealed class TraefikGuardTests(RouteLabFixture fixture, ITestOutputHelper
               - --entrypoints.plain.http.redirections.entrypoint.to=:443
               - --entrypoints.public.address=:8443
               - --entrypoints.public.http.tls=true
-              - --entrypoints.public.http.middlewares=login@swarm
+              - --entrypoints.public.http.middlewares=login@file
+              - --providers.file.directory=/conf
+            networks: [front]
+            configs: [{source: dynamic, target: /conf/dynamic.yml}, {source: guards, target: /conf/guards.toml}]
             deploy:
               labels:
                 - traefik.enable=true
-                - traefik.http.middlewares.login.basicauth.users=ann:{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g=
-                - traefik.http.middlewares.sso.forwardauth.address=http://sso
+                - traefik.http.services.none.loadbalancer.server.port=1
+                - traefik.http.middlewares.sso.plugin.sso.realm=staff
                 - traefik.http.routers.admin.rule=PathPrefix(`/cgi-bin/index`)
                 - traefik.http.routers.admin.priority=1000
                 - traefik.http.routers.admin.middlewares=sso
+          unlabelled:
+            image: lab/web:1
+            networks: [front]
+        networks:
+          front:
+        configs:
+          guards:
+            content: |
+              [http.middlewares.login.basicAuth]
+              users = ["ann:{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g="]
+          dynamic:
+            content: |
+              http:
+                routers:
+                  filed: {rule: "Host(`filed.test`)", service: filed}
+                services:
+                  filed: {loadBalancer: {servers: [{url: "http://unlabelled"}]}}
         """;
 
     private const string Sites = """
         services:
           web:
+            expose: [80]
             image: lab/web:1
             deploy:
               labels: [traefik.enable=true, "traefik.http.routers.web.rule=Host(`guarded.test`)"]
           inner:
+            expose: [80]
             image: lab/web:1
             deploy:
               labels: [traefik.enable=true, zone=inner, "traefik.http.routers.inner.rule=Host(`inner.test`)"]
@@ -74,7 +97,17 @@ public sealed class TraefikGuardTests(RouteLabFixture fixture, ITestOutputHelper
         await AssertStatusAsync("401", stranger, $"https://{Page}");
         await AssertStatusAsync("301", ann, $"http://{Page}");
         await AssertStatusAsync("403", ann, "https://guarded.test/cgi-bin/index.cgi");
-        await AssertStatusAsync("404", ann, "http://inner.test/cgi-bin/ready.cgi");
+        await AssertStatusAsync("301", ann, "http://inner.test/cgi-bin/ready.cgi");
+        string routes = (await lab.ClusterAsync(["route", "ls", "-q"], ct)).OrThrow().Output;
+        Assert.DoesNotContain("inner.test", routes, StringComparison.Ordinal);
+
+        await ann.GetsAsync(FiledUrl, ["200 ready"], ct);
+        await AssertStatusAsync("401", stranger, FiledUrl);
+        string forBob = Proxy.Replace("ann:", "bob:", StringComparison.Ordinal);
+        (await lab.ClusterWithInputAsync("m1", forBob, [.. deploy, "proxy"], ct)).OrThrow();
+        stranger.DefaultRequestHeaders.Authorization = new("Basic", Convert.ToBase64String("bob:password"u8));
+        await stranger.GetsAsync(FiledUrl, ["200 ready"], ct);
+        await AssertStatusAsync("401", ann, FiledUrl);
 
         (await lab.ClusterAsync(["stack", "rm", "sites", "proxy"], ct)).OrThrow();
         (await lab.ClusterAsync(["route", "config", "--traefik-labels=false"], ct)).OrThrow();

@@ -17,7 +17,7 @@ public sealed class ReferenceTests
         ["Rpc.Server"] = ["Rpc"],
         ["Api"] = ["Model", "Rpc"],
         ["Store"] = ["Model", "Api", "Raft"],
-        ["Control"] = ["Age", "Model", "Raft", "Store"],
+        ["Control"] = ["Age", "Compose", "Model", "Raft", "Store"],
         ["Compose"] = ["Model"],
         ["Agent"] = ["Model", "Api", "Rpc", "Metrics"],
         ["Containers"] = ["Agent", "Model", "Rpc"],

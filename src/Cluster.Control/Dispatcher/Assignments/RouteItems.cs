@@ -16,7 +16,7 @@ internal static class RouteItems
         ServiceRecord => RoutedSpec(view, change.Before) != RoutedSpec(view, change.After)
             || (RouteCommands.ChangesSpec(change) && present.Items.Any(CallsServers)),
         ClusterRecord cluster => cluster.Routes.ReadsTraefikLabels || cluster.Routes.DashboardHost.Length > 0 || !present.Items.IsEmpty,
-        SecretRecord => !present.Items.IsEmpty,
+        SecretRecord => !present.Items.IsEmpty || RouteCommands.SettingsOf(view).IsTraefikExtended,
         NodeRecord => !present.Items.IsEmpty && IsDrained(change.Before) != IsDrained(change.After),
         _ => false,
     };
@@ -51,7 +51,7 @@ internal static class RouteItems
 
     private static ServiceSpec? RoutedSpec(StoreView view, object? row) =>
         row is ServiceRecord { Removing: false } service
-        && RouteTable.DependsOn(service.Spec, RouteCommands.SettingsOf(view).ReadsTraefikLabels) ? service.Spec
+        && RouteCommands.IsCandidate(service.Spec, RouteCommands.SettingsOf(view)) ? service.Spec
         : null;
 
     private static AssignmentItem Of(ServiceRoutes service) =>

@@ -54,6 +54,7 @@ internal static class NetworkRules
             AcmeServer = all.AcmeServer,
             Challenge = all.Challenge,
             TraefikLabels = all.TraefikLabels,
+            TraefikExtended = all.TraefikExtended,
             SiteRoot = all.SiteRoot,
         };
         response.Routes.Keep(route => Owns(route.Service));

@@ -1,6 +1,6 @@
 namespace Cluster.Model.Routes.Traefik;
 
-/// <summary>Reads Traefik's static configuration from the arguments and the environment of its container.</summary>
+/// <summary>Reads Traefik's static configuration from the arguments, the environment or a file of its container.</summary>
 internal sealed class TraefikArguments
 {
     private const string VariablePrefix = "TRAEFIK_";
@@ -8,7 +8,7 @@ internal sealed class TraefikArguments
     private static readonly string[] TypicalFlags = ["--entrypoints.", "--providers.docker", "--providers.swarm"];
     private static readonly string[] TypicalVariables = ["TRAEFIK_PROVIDERS_DOCKER", "TRAEFIK_PROVIDERS_SWARM"];
     private static readonly string[] Restrictions = [".middlewares", ".redirections", ".tls.options", ".constraints"];
-    private static readonly string[] FileNames = ["traefik.yml", "traefik.yaml", "traefik.toml"];
+    private static readonly string[] FileNames = ["traefik.toml", "traefik.yaml", "traefik.yml"];
 
     private readonly List<TraefikSetting> _settings = [];
 
@@ -19,13 +19,62 @@ internal sealed class TraefikArguments
         HiddenSource = FindHiddenSource(container, script);
     }
 
+    /// <summary>For the extended translation, which also reads configs and start scripts.</summary>
+    /// <param name="container">Traefik's container.</param>
+    /// <param name="files">Its files.</param>
+    /// <param name="prefersArguments">Whether the owner says that the arguments have all access rules.</param>
+    public TraefikArguments(ContainerSpec container, TraefikFileSystem files, bool prefersArguments)
+    {
+        string[] words = [.. container.Command, .. container.Args];
+        string? script = ReadFlags(TraefikScript.Unwrap(words, files) ?? words);
+        string? named = this["configfile"];
+        ReadVariables(container.Env);
+        if (script is not null || files.Has("/entrypoint.sh") || files.IsInMount("/entrypoint.sh"))
+        {
+            HiddenSource = $"the command {script ?? "/entrypoint.sh"}";
+            return;
+        }
+
+        if (FindFile(named, container, files) is not { } path)
+        {
+            HiddenSource = FindHiddenSource(container, script: null);
+            return;
+        }
+
+        TraefikFile file = files.ReadSettings(path);
+        if (file.Problem is not null || (prefersArguments && IsConfigured))
+        {
+            HiddenSource = $"{path} ({file.Problem})";
+            return;
+        }
+
+        // Traefik uses only the first source that it finds, and looks for a file first.
+        OverridingFile = IsConfigured ? path : null;
+        IsFromFile = true;
+        _settings = [.. file.Settings];
+    }
+
+    public bool IsFromFile { get; }
+
+    /// <summary>The file because of which Traefik ignores its arguments, or null.</summary>
+    public string? OverridingFile { get; }
+
+    private bool IsConfigured => Section("entrypoints").Count + Section("providers").Count > 0;
+
+    public string? this[string key] =>
+        _settings.FindLast(setting => setting.Key.Equals(key, StringComparison.OrdinalIgnoreCase))?.Value;
+
     /// <summary>Names a source of static configuration that managers cannot read; null if there is none.</summary>
     public string? HiddenSource { get; }
 
     /// <summary>Recognizes Traefik in an image of any name.</summary>
     public static bool AreIn(ContainerSpec container)
     {
-        if (container.Command.Concat(container.Args).Any(static word => ContainsAny(word, TypicalFlags)))
+        if (
+            container
+                .Command.Concat(container.Args)
+                .Any(static word => ContainsAny(word, TypicalFlags) || NamesFile(word))
+        )
         {
             return true;
         }
@@ -41,7 +90,7 @@ internal sealed class TraefikArguments
             .Where(setting => setting.Parts.Length > 1)
             .Where(setting => setting.Parts[0].Equals(section, StringComparison.OrdinalIgnoreCase))
             .ToLookup(
-                static setting => setting.Parts[1],
+                static setting => TraefikFile.Unescape(setting.Parts[1]),
                 static setting => new TraefikSetting(
                     setting.Parts.ElementAtOrDefault(2)?.ToLowerInvariant() ?? "",
                     setting.Value
@@ -58,7 +107,7 @@ internal sealed class TraefikArguments
             string word = words[index];
             if (!word.StartsWith('-'))
             {
-                bool isTraefik = word is "" or "/entrypoint.sh" || word.Split('/')[^1] == "traefik";
+                bool isTraefik = word.Length == 0 || TraefikScript.IsTraefik(word);
                 script ??= isTraefik ? null : word.Split(' ')[0];
                 continue;
             }
@@ -98,6 +147,33 @@ internal sealed class TraefikArguments
         }
     }
 
+    private static bool NamesFile(string word) =>
+        word.StartsWith("--configfile=", StringComparison.OrdinalIgnoreCase) && ContainsAny(word, FileNames);
+
+    /// <summary>Returns the first path at which Traefik finds, or may find, its configuration.</summary>
+    private static string? FindFile(string? named, ContainerSpec container, TraefikFileSystem files)
+    {
+        if (named is not null)
+        {
+            return named;
+        }
+
+        string[] directories =
+        [
+            "/etc/traefik",
+            Variable("XDG_CONFIG_HOME") ?? "",
+            $"{Variable("HOME") ?? "/root"}/.config",
+            ".",
+        ];
+        return directories
+            .Select(static directory => FileNames.Select(name => $"{directory}/{name}").ToList())
+            .Select(paths => paths.Find(files.Has) ?? paths.FindLast(files.IsInMount))
+            .FirstOrDefault(static path => path is not null);
+
+        string? Variable(string name) =>
+            container.Env.Select(static one => one.Split('=', 2)).LastOrDefault(pair => pair[0] == name)?[^1];
+    }
+
     private string? FindHiddenSource(ContainerSpec container, string? script)
     {
         if (Find("configfile") is { } named)
@@ -121,8 +197,7 @@ internal sealed class TraefikArguments
 
         // The official image has no configuration file. Any other must have one, if nothing else configures it.
         bool isOfficial = container.Image.Split('@')[0].Split('/') is [_] or [.., "library" or "docker.io", _];
-        bool isConfigured = Section("entrypoints").Count + Section("providers").Count > 0;
-        return isOfficial || isConfigured ? null : "its image";
+        return isOfficial || IsConfigured ? null : "its image";
     }
 
     private TraefikSetting? Find(string key) =>

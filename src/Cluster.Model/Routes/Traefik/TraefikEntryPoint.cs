@@ -37,6 +37,11 @@ internal sealed record TraefikEntryPoint(string Name)
     /// <summary>Why all routers of the entry point are closed; null if every option is understood.</summary>
     public string? Problem { get; init; }
 
+    /// <summary>Its settings, for the extended translation; otherwise empty.</summary>
+    public ValueList<TraefikSetting> Settings { get; init; } = [];
+
+    public bool IsRedirectPermanent => ListOf("http.redirections.entrypoint.permanent").All(TraefikLabels.IsTrue);
+
     /// <summary>The TCP port in the container; null unless Traefik listens on it on all addresses.</summary>
     public int? Port
     {
@@ -53,12 +58,29 @@ internal sealed record TraefikEntryPoint(string Name)
         }
     }
 
-    public static TraefikEntryPoint Read(IGrouping<string, TraefikSetting> settings)
+    public static TraefikEntryPoint Read(string name, TraefikSetting[] settings)
     {
-        TraefikEntryPoint entry = settings.Aggregate(new TraefikEntryPoint(settings.Key), Apply);
+        TraefikEntryPoint entry = settings.Aggregate(new TraefikEntryPoint(name), Apply);
         string? tls = settings.LastOrDefault(static setting => setting.Key == "http.tls")?.Value;
         return tls is null ? entry : entry with { HasTls = TraefikLabels.EnablesSection(tls) };
     }
+
+    public static TraefikEntryPoint ReadExtended(IGrouping<string, TraefikSetting> settings, TraefikFileProvider files)
+    {
+        TraefikEntryPoint entry = Read(settings.Key, [.. settings.Select(WithoutHarmlessOptions)]);
+        return entry with { Settings = [.. settings] };
+
+        TraefikSetting WithoutHarmlessOptions(TraefikSetting setting) =>
+            setting.Key == "http.tls.options" && files.FindTlsProblem(setting.Value) is null
+                ? new("http.tls", "true")
+                : setting;
+    }
+
+    /// <summary>Returns the values of an option, which may be repeated, indexed or separated by commas.</summary>
+    public IEnumerable<string> ListOf(string option) =>
+        Settings
+            .Where(setting => setting.Key.Split('[')[0] == option)
+            .SelectMany(static setting => TraefikLabels.ListOf(setting.Value));
 
     private static TraefikEntryPoint Apply(TraefikEntryPoint entry, TraefikSetting setting)
     {

@@ -29,6 +29,19 @@ internal sealed class TraefikEntryPoints
 
     public bool AreExact => _hasAddresses && HasWebPort;
 
+    /// <summary>The entry points that other machines reach, with their published ports.</summary>
+    public IEnumerable<(int Port, TraefikEntryPoint Entry)> Published =>
+        from port in _ports ?? []
+        from entry in _entries
+        where entry.Port == port.Target
+        select (port.Published, entry);
+
+    /// <summary>The entry point on port 80, if it is known and redirects.</summary>
+    public TraefikEntryPoint? Redirecting =>
+        Published
+            .FirstOrDefault(static one => one is { Port: RouteSpec.HttpPort, Entry.RedirectPriority: not null })
+            .Entry;
+
     /// <param name="names">The entry points that the router names.</param>
     /// <param name="hasTls">Whether the router asks for TLS.</param>
     /// <param name="serviceHasTls">Whether any router of its service does.</param>
@@ -98,6 +111,7 @@ internal sealed class TraefikEntryPoints
         new("")
         {
             Middlewares = [.. _entries.SelectMany(static entry => entry.Middlewares).Distinct()],
+            Settings = [.. _entries.SelectMany(static entry => entry.Settings)],
             RedirectPriority = _entries.Max(static entry => entry.RedirectPriority),
             Problem = _entries.FirstOrDefault(static entry => entry.Problem is not null)?.Problem,
         };

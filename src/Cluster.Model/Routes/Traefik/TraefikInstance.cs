@@ -14,47 +14,79 @@ internal sealed class TraefikInstance
 
     private TraefikInstance() => EntryPoints = new([], ports: null);
 
-    private TraefikInstance(ServiceSpec service)
+    private TraefikInstance(ServiceSpec service, bool isExtended, TraefikFileLookup? lookup)
     {
-        TraefikArguments arguments = new(service.Container);
+        bool ignoresFiles = service.Labels.Get(TraefikService.IgnoreLabel) == "files";
+        Service = service;
         Name = service.Name;
-        string? ruleSyntax = arguments
-            .Section("core")
-            .FirstOrDefault(static option => option.Key.Equals("defaultrulesyntax", StringComparison.OrdinalIgnoreCase))
-            ?.Last()
-            .Value;
+        Files = new(service.Container, lookup);
+        Arguments = isExtended ? new(service.Container, Files, ignoresFiles) : new(service.Container);
+        _stack = service.Labels.Get(StackRecord.Label);
 
         // Configuration that cannot be read may choose another syntax than the image's.
-        Version = arguments.HiddenSource is null ? TraefikVersion.Of(service.Container.Image, ruleSyntax) : default;
-        _stack = service.Labels.Get(StackRecord.Label);
-        EntryPoints = new(
-            [.. arguments.Section("entrypoints").Select(TraefikEntryPoint.Read)],
-            TraefikService.HasUnknownPorts(service) ? null : TraefikService.PublicPortsOf(service)
-        );
+        Version = Arguments.HiddenSource is null ? TraefikVersion.Of(service.Container.Image, Arguments["core.defaultrulesyntax"]) : default;
 
-        string? otherProvider = null;
-        foreach (IGrouping<string, TraefikSetting> provider in arguments.Section("providers").Where(IsEnabledProvider))
+        bool hasOtherProvider = false;
+        string? hidden = Arguments.HiddenSource;
+        foreach (IGrouping<string, TraefikSetting> provider in Arguments.Section("providers").Where(IsEnabledProvider))
         {
             if (TraefikProvider.ReadsLabels(provider.Key))
             {
                 Providers.Add(TraefikProvider.Read(provider));
+                continue;
+            }
+
+            hasOtherProvider = true;
+            if (isExtended && provider.Key.Equals("file", StringComparison.OrdinalIgnoreCase))
+            {
+                FileProvider.Load(Arguments, Files);
+                hidden ??= FileProvider.HiddenSource;
             }
             else
             {
-                otherProvider ??= $"its {provider.Key} provider";
+                hidden ??= $"its {provider.Key} provider";
             }
         }
 
-        _mayReadLabels = Providers.Count > 0 || otherProvider is null || arguments.HiddenSource is not null;
-        string? hidden = arguments.HiddenSource ?? otherProvider;
-        if (hidden is not null && service.Labels.Get(TraefikService.IgnoreLabel) != "files")
+        EntryPoints = new(
+            [.. Arguments.Section("entrypoints").Select(ReadEntryPoint)],
+            TraefikService.HasUnknownPorts(service) ? null : TraefikService.PublicPortsOf(service)
+        );
+        _mayReadLabels = Providers.Count > 0 || !hasOtherProvider || Arguments.HiddenSource is not null;
+        KnowsProviders = Providers.Count > 0 || (hidden is null && (hasOtherProvider || Arguments.IsFromFile));
+        AppliesDefaults = isExtended && Providers.Count > 0 && Arguments.HiddenSource is null;
+        KnowsTlsOptions = isExtended && hidden is null;
+        if (hidden is not null && !ignoresFiles)
         {
             Problem =
-                $"service {Name} takes configuration from {hidden}, which the cluster cannot read; move its access rules and "
-                + $"redirects into arguments or labels, then give {Name} the service label "
+                $"service {Name} takes configuration from {hidden}, which the cluster cannot read; "
+                + (isExtended ? "give it plain YAML or TOML files as configs, or " : "")
+                + $"move its access rules and redirects into arguments or labels, then give {Name} the service label "
                 + $"{TraefikService.IgnoreLabel}=files";
         }
+
+        TraefikEntryPoint ReadEntryPoint(IGrouping<string, TraefikSetting> settings) =>
+            isExtended
+                ? TraefikEntryPoint.ReadExtended(settings, FileProvider)
+                : TraefikEntryPoint.Read(settings.Key, [.. settings]);
     }
+
+    /// <summary>Null for <see cref="None"/>, as are <see cref="Arguments"/> and <see cref="Files"/>.</summary>
+    public ServiceSpec? Service { get; }
+
+    public TraefikArguments? Arguments { get; }
+
+    public TraefikFileSystem? Files { get; }
+
+    public TraefikFileProvider FileProvider { get; } = new();
+
+    /// <summary>Whether Traefik reads no labels but those of <see cref="Providers"/>.</summary>
+    public bool KnowsProviders { get; }
+
+    /// <summary>Whether <c>exposedByDefault</c> and <c>defaultRule</c> are known, and make routes.</summary>
+    public bool AppliesDefaults { get; }
+
+    public bool KnowsTlsOptions { get; }
 
     public string Name { get; } = "";
 
@@ -71,11 +103,15 @@ internal sealed class TraefikInstance
     private bool MayHaveWebPort => EntryPoints.HasWebPort || EntryPoints.HasUnknownPorts;
 
     /// <summary>Returns the instances whose place the proxy takes: if there are any, those of ports 80 and 443.</summary>
-    public static TraefikInstance[] FindAll(IEnumerable<ServiceSpec> services)
+    public static TraefikInstance[] FindAll(
+        IEnumerable<ServiceSpec> services,
+        bool isExtended,
+        TraefikFileLookup? files
+    )
     {
         TraefikInstance[] found = services
             .Where(TraefikService.ConfiguresRoutes)
-            .Select(static service => new TraefikInstance(service))
+            .Select(service => new TraefikInstance(service, isExtended, files))
             .Where(static instance => instance.MayHaveWebPort || instance._mayReadLabels)
             .ToArray();
         return found.Length == 0 ? [None] : Prefer(found, static instance => instance.MayHaveWebPort);
@@ -88,6 +124,17 @@ internal sealed class TraefikInstance
         TraefikInstance[] nearest = Prefer(instances, instance => stack is not null && instance._stack == stack);
         return Prefer(nearest, static instance => instance.EntryPoints.HasWebPort);
     }
+
+    /// <summary>Returns the service's attachments to the networks on which Traefik reaches it.</summary>
+    public IEnumerable<NetworkAttachment> NetworksSharedWith(ServiceSpec service) =>
+        service.Networks.Where(network => Service?.Networks.Any(own => own.Name == network.Name) == true);
+
+    /// <summary>Whether the name is that of an object of a label provider which this Traefik is known not to have.</summary>
+    public bool LacksProviderOf(string name) =>
+        AppliesDefaults && name.Split('@') is [_, ("docker" or "swarm") and var suffix] && !Providers.Exists(provider => provider.Name == suffix);
+
+    public Result<ValueList<string>> ReadUsers(string path) =>
+        Files is null ? ClusterError.Invalid($"no Traefik service has the file {path}") : Files.ReadUsers(path);
 
     private static TraefikInstance[] Prefer(TraefikInstance[] instances, Predicate<TraefikInstance> isBetter) =>
         Array.FindAll(instances, isBetter) is { Length: > 0 } better ? better : instances;

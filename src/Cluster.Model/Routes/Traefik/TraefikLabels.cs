@@ -53,8 +53,19 @@ internal sealed class TraefikLabels
 
     public List<string> Unknown { get; } = [];
 
+    /// <summary>Whether they tell Traefik where to connect. Its Swarm provider drops services that do not.</summary>
+    public bool HasPort => this["http.services"].Values.Concat(this["tcp.services"].Values)
+        .Any(static service => (service["loadbalancer.server.port"] ?? service["loadbalancer.server.url"]) is not null);
+
+    /// <summary>Whether Traefik adds a router with its default rule.</summary>
+    public bool NeedsDefaultRouter => this["http.routers"].Count == 0 && this["http.services"].Count == 1 && HasPort;
+
     /// <param name="section">Such as <c>http.routers</c>.</param>
-    public SortedDictionary<string, TraefikObject> this[string section] => _sections[section];
+    public SortedDictionary<string, TraefikObject> this[string section]
+    {
+        get => _sections[section];
+        set => _sections[section] = value;
+    }
 
     public static bool AreOn(ServiceSpec spec) => Has(spec.Labels) || Has(spec.Container.Labels);
 

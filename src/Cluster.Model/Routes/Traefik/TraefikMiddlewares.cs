@@ -40,7 +40,7 @@ internal sealed class TraefikMiddlewares(bool isExtended)
     /// <summary>Adds the middlewares of labels that Traefik accepts.</summary>
     public void Define(TraefikSource source)
     {
-        if (source.Labels is not { IsEnabled: true, Problem: null }) return;
+        if (source is not { IsEnabled: true, Labels.Problem: null }) return;
         foreach (TraefikObject middleware in source.Labels["http.middlewares"].Values) Define(middleware);
     }
 

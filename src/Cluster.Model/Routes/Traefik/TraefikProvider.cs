@@ -3,6 +3,9 @@ namespace Cluster.Model.Routes.Traefik;
 /// <summary>Traefik's Docker or Swarm provider, which decides whose labels count.</summary>
 internal sealed record TraefikProvider
 {
+    /// <summary>What follows <c>@</c> in the names of its objects.</summary>
+    public string Name { get; init; } = "";
+
     /// <summary>Whether it reads the labels of services; otherwise it reads those of containers.</summary>
     public bool ReadsServices { get; init; }
 
@@ -19,6 +22,7 @@ internal sealed record TraefikProvider
     {
         TraefikProvider provider = new()
         {
+            Name = settings.Key.ToLowerInvariant(),
             ReadsServices = settings.Key.Equals("swarm", StringComparison.OrdinalIgnoreCase),
         };
         foreach ((string key, string value) in settings)

@@ -11,6 +11,7 @@ internal sealed class TraefikRouter
 {
     private readonly TraefikObject _router;
     private readonly TraefikSource _source;
+    private readonly TraefikInstance _traefik;
     private readonly TraefikMiddlewares _middlewares;
     private readonly List<string> _notes;
     private readonly string _ruleText;
@@ -22,11 +23,13 @@ internal sealed class TraefikRouter
     public TraefikRouter(
         TraefikObject router,
         TraefikSource source,
-        TraefikEntryPoints entryPoints,
+        TraefikInstance traefik,
         TraefikMiddlewares middlewares,
         List<string> notes
     )
     {
+        TraefikEntryPoints entryPoints = traefik.EntryPoints;
+        _traefik = traefik;
         _router = router;
         _source = source;
         _middlewares = middlewares;
@@ -50,6 +53,14 @@ internal sealed class TraefikRouter
     /// <summary>Another service whose router has the same name and differs. Traefik drops both.</summary>
     public string? Namesake { get; init; }
 
+    public required TraefikBackends Backends { get; init; }
+
+    /// <summary>The service whose tasks get the requests, and to which the routes therefore belong.</summary>
+    public ServiceSpec Target =>
+        IsExtended && Backends.Find(_router, _source) is { IsOk: true } backend
+            ? backend.Value.Service
+            : _source.Service;
+
     private bool IsExtended => _middlewares.IsExtended;
 
     private bool HasRule => !string.IsNullOrWhiteSpace(_router["rule"]);
@@ -63,6 +74,13 @@ internal sealed class TraefikRouter
         string? unserved = FindWhyUnserved();
         RouteSpec? plain = unserved is null ? Serve(RouteTls.Off, _ports.Plain) : null;
         RouteSpec? secure = unserved is null ? Serve(RouteTls.Required, _ports.Secure) : null;
+
+        // A route that requires TLS redirects by itself, but permanently.
+        if (secure is not null && _traefik.EntryPoints.Redirecting is { IsRedirectPermanent: false } redirecting)
+        {
+            plain ??= RedirectOf(redirecting);
+        }
+
         List<LabelRoute> routes = [.. Merge(plain, secure).SelectMany(ForEachAlternative)];
 
         // Where Traefik may use the router and the cluster does not, its protection must still hold.
@@ -138,7 +156,7 @@ internal sealed class TraefikRouter
         RouteSpec basis = BasisOf(tls);
         if (tls == RouteTls.Off && IsRedirectedBy(entry))
         {
-            return basis with { Redirect = RouteSpec.ToHttps, IsPermanent = true };
+            return RedirectOf(entry);
         }
 
         if (tls == RouteTls.Required && IsOnlyForRedirects())
@@ -150,11 +168,34 @@ internal sealed class TraefikRouter
         if (route.Error is { } error)
         {
             _notes.Add($"router {_router.Name} is closed and returns 403: {error.Message}");
-            return basis.Closed();
+            route = basis.Closed();
         }
 
-        return route.Value;
+        return IsExtended && tls == RouteTls.Required
+            ? route.Value with
+            {
+                CertificateDomains = WildcardsOf(entry),
+            }
+            : route.Value;
     }
+
+    private RouteSpec RedirectOf(TraefikEntryPoint entry) =>
+        BasisOf(RouteTls.Off) with
+        {
+            Redirect = RouteSpec.ToHttps,
+            IsPermanent = entry.IsRedirectPermanent,
+        };
+
+    private ValueList<string> WildcardsOf(TraefikEntryPoint entry) =>
+        _router
+            .Values.Where(static option => option.Key.StartsWith("tls.domains", StringComparison.OrdinalIgnoreCase))
+            .SelectMany(static option => TraefikLabels.ListOf(option.Value))
+            .Concat(entry.ListOf("http.tls.domains"))
+            .Select(static domain => domain.ToLowerInvariant())
+            .Where(static domain => domain is ['*', '.', ..] && RouteValidator.IsHost(domain))
+            .Distinct()
+            .Take(RouteValidator.MaxItems)
+            .ToValueList();
 
     private Result<RouteSpec> Complete(RouteSpec basis, TraefikEntryPoint entry)
     {
@@ -170,13 +211,13 @@ internal sealed class TraefikRouter
 
         Result<RouteSpec> route = WithGuards(
             basis,
-            [.. entry.Middlewares.Except(OwnMiddlewares), .. OwnMiddlewares],
+            [.. IsExtended ? entry.Middlewares : entry.Middlewares.Except(OwnMiddlewares), .. OwnMiddlewares],
             _notes
         );
         if (route.IsOk && route.Value.ReachesTasks())
         {
             route = Namesake is null
-                ? TraefikRoutes.WithService(route.Value, _router, _source.Labels["http.services"], _notes)
+                ? WithService(route.Value, entry)
                 : ClusterError.Invalid($"service {Namesake} has a different router of the same name");
         }
 
@@ -185,28 +226,70 @@ internal sealed class TraefikRouter
             : route;
     }
 
+    private Result<RouteSpec> WithService(RouteSpec route, TraefikEntryPoint entry)
+    {
+        if (!IsExtended)
+        {
+            return TraefikRoutes.WithService(route, _router, _source.Labels["http.services"], _notes);
+        }
+
+        Result<TraefikBackend> backend = Backends.Find(_router, _source);
+        if (backend.IsOk && backend.Value.Service is { Replicas: 0 } stopped && stopped.Name == _traefik.Name)
+        {
+            _notes.Add($"router {_router.Name} returns 503: it routes to Traefik itself, which has no tasks");
+        }
+
+        return backend.Error is { } error ? error : Backends.Apply(route, backend.Value, entry, _notes);
+    }
+
+    /// <summary>Traefik falls back to the default options when those of a host's routers differ, so they always count.</summary>
+    private string? FindTlsProblem() =>
+        _traefik.FileProvider.FindTlsProblem("default")
+        ?? _traefik.FileProvider.FindTlsProblem(_router["tls.options"] ?? "");
+
+    private bool IsKnown(string key) =>
+        TraefikRoutes.IsKnown(key) || (key == "tls.options" && _traefik.KnowsTlsOptions);
+
     private Result<RouteSpec> WithGuards(RouteSpec basis, string[] middlewares, List<string> notes)
     {
-        if (
-            _router.Values.Keys.FirstOrDefault(static key => !TraefikRoutes.IsKnown(key.ToLowerInvariant())) is
-            { } unknown
-        )
+        if (_router.Values.Keys.FirstOrDefault(key => !IsKnown(key.ToLowerInvariant())) is { } unknown)
         {
             return ClusterError.Invalid($"{unknown} is not supported");
         }
 
-        Result<RouteSpec> route = _middlewares.Apply(
-            basis,
-            middlewares,
-            new(_rule, _ports is { IsTlsAssumed: true, Secure: not null }),
-            notes
-        );
+        if (middlewares.Append(_router["service"] ?? "").FirstOrDefault(_traefik.LacksProviderOf) is { } name)
+        {
+            return ClusterError.Invalid($"it uses {name}, but service {_traefik.Name} has no provider {name.Split('@')[1]}");
+        }
+
+        if (basis.Tls == RouteTls.Required && FindTlsProblem() is { } problem)
+        {
+            return ClusterError.Invalid(problem);
+        }
+
+        Result<RouteSpec> route = _middlewares.Apply(basis, middlewares, new(_rule, _ports is { IsTlsAssumed: true, Secure: not null }), notes);
         if (IsNoop && route.IsOk && route.Value.ReachesTasks())
+        {
+            return WithoutTasks(route.Value);
+        }
+
+        return route;
+    }
+
+    /// <summary>Refuses the requests that the middlewares of a router without a service let through.</summary>
+    private Result<RouteSpec> WithoutTasks(RouteSpec route)
+    {
+        if (!IsExtended)
         {
             return ClusterError.Invalid("noop@internal is supported only with a redirect from HTTP to HTTPS");
         }
 
-        return route;
+        return route.Protects()
+            ? route with
+            {
+                Middlewares = [.. route.Middlewares, new Middlewares.AllowList()],
+            }
+            : ClusterError.Invalid("it routes to noop@internal without a redirect");
     }
 
     /// <summary>Returns what stands in for the router on one port, or null if it protects nothing there.</summary>
@@ -228,7 +311,13 @@ internal sealed class TraefikRouter
         bool hasServiceGuard = _source
             .Labels["http.services"]
             .Values.Any(static service => service["middlewares"] is not null);
-        bool mayProtect = !route.IsOk || route.Value.Protects() || hasServiceGuard;
+        bool mayProtect =
+            !route.IsOk || route.Value.Protects() || hasServiceGuard || (IsExtended && Backends.MayGuard(_router));
+        if (mayProtect && IsExtended && tls == RouteTls.Off && IsRedirectedBy(_ports.Plain))
+        {
+            return RedirectOf(_ports.Plain!);
+        }
+
         return mayProtect ? basis.Closed() : null;
     }
 
@@ -236,7 +325,13 @@ internal sealed class TraefikRouter
     private bool IsOnlyForRedirects()
     {
         bool isKnownSecure = _hasTls || (_ports.Secure is not null && !_ports.IsTlsAssumed);
-        return IsNoop && !isKnownSecure && WithGuards(BasisOf(RouteTls.Off), OwnMiddlewares, notes: []).IsOk;
+        if (!IsNoop || isKnownSecure)
+        {
+            return false;
+        }
+
+        return WithGuards(BasisOf(RouteTls.Off), OwnMiddlewares, notes: []) is { IsOk: true } plain
+            && plain.Value.FindRedirectToHttps() is not null;
     }
 
     private bool IsRedirectedBy(TraefikEntryPoint? entry) => entry?.RedirectPriority >= _priority;
@@ -257,12 +352,13 @@ internal sealed class TraefikRouter
             return new[] { plain, secure }.OfType<RouteSpec>();
         }
 
-        if (IsRedirectedBy(_ports.Plain))
+        if (IsRedirectedBy(_ports.Plain) && _ports.Plain!.IsRedirectPermanent)
         {
             return [secure];
         }
 
-        return plain == secure with { Tls = RouteTls.Off } ? [plain with { Tls = RouteTls.Optional }] : [plain, secure];
+        bool areAlike = plain == secure with { Tls = RouteTls.Off, CertificateDomains = [] };
+        return areAlike ? [secure with { Tls = RouteTls.Optional }] : [plain, secure];
     }
 
     private IEnumerable<LabelRoute> ForEachAlternative(RouteSpec route) =>

@@ -16,18 +16,23 @@ internal sealed class TraefikRoutes
     private readonly LabelRouteResolver _resolver;
     private readonly bool _isExtended;
 
-    public TraefikRoutes(IReadOnlyList<ServiceSpec> services, bool isExtended)
+    public TraefikRoutes(IReadOnlyList<ServiceSpec> services, bool isExtended, TraefikFileLookup? files)
     {
         _isExtended = isExtended;
         ServiceSpec[] labelled = [.. services.Where(TraefikLabels.AreOn)];
-        foreach (ServiceSpec service in labelled) _services[service] = ([], []);
-        _instances = TraefikInstance.FindAll(services);
-        foreach (TraefikInstance traefik in _instances) ReadBehind(traefik, labelled);
+        foreach (ServiceSpec service in services) _services[service] = ([], []);
+        _instances = TraefikInstance.FindAll(services, isExtended, files);
+        foreach (TraefikInstance traefik in _instances) ReadBehind(traefik, labelled, services);
+        if (isExtended) RedirectOtherHosts(services);
         _resolver = new(
-            [.. labelled.SelectMany(service => _services[service].Routes)],
+            [.. services.SelectMany(service => _services[service].Routes)],
             [.. services.SelectMany(static service => service.Routes)],
             _patterns);
     }
+
+    public ValueList<Edge.EntryPointTrust> Trust => TraefikTrust.Of(_instances);
+
+    public IEnumerable<string> SecretUsers => _instances.SelectMany(static traefik => traefik.Files?.SecretUsers ?? []).Distinct();
 
     /// <param name="notes">Receives a sentence for each label that has no effect, or closes a route.</param>
     public List<RouteSpec> Read(ServiceSpec spec, List<string> notes)
@@ -38,21 +43,22 @@ internal sealed class TraefikRoutes
     }
 
     /// <summary>Reads the routers behind one Traefik. They can use the middlewares of every service that it sees.</summary>
-    private void ReadBehind(TraefikInstance traefik, ServiceSpec[] services)
+    private void ReadBehind(TraefikInstance traefik, ServiceSpec[] labelled, IReadOnlyList<ServiceSpec> all)
     {
-        TraefikMiddlewares middlewares = new(_isExtended) { Caller = traefik.Name, Version = traefik.Version };
-        List<TraefikSource> sources = [];
-        foreach (ServiceSpec service in services)
+        List<TraefikSource> seen = [.. labelled.SelectMany(
+            service => TraefikSource.Of(service, traefik, _patterns, IsBehind(service) ? _services[service].Notes : []))];
+        if (_isExtended && traefik.Service is { } own)
         {
-            bool isBehind = TraefikInstance.InFrontOf(service, _instances).Contains(traefik);
-            List<string> notes = isBehind ? _services[service].Notes : [];
-            foreach (TraefikSource source in TraefikSource.Of(service, traefik, _patterns, notes))
-            {
-                middlewares.Define(source);
-                if (isBehind) sources.Add(source);
-            }
+            seen.Add(TraefikSource.OfFiles(traefik));
+            _services[own].Notes.AddRange(TraefikAdvice.For(traefik));
         }
 
+        TraefikBackends backends = new(traefik, seen, all);
+        TraefikMiddlewares middlewares =
+            new(_isExtended) { Caller = traefik.Name, Version = traefik.Version, FindService = backends.FindUpstream, ReadUsers = traefik.ReadUsers };
+        seen.ForEach(middlewares.Define);
+
+        List<TraefikSource> sources = seen.FindAll(source => IsBehind(source.Service));
         ILookup<string, TraefikSource> byRouter = sources
             .SelectMany(static source => source.Labels["http.routers"].Keys, static (source, name) => (source, name))
             .ToLookup(static pair => pair.name, static pair => pair.source, StringComparer.Ordinal);
@@ -62,12 +68,32 @@ internal sealed class TraefikRoutes
             foreach (TraefikObject router in source.Labels["http.routers"].Values)
             {
                 string? namesake = traefik == TraefikInstance.None ? null : FindNamesake(router, source, byRouter[router.Name]);
-                routes.AddRange(new TraefikRouter(router, source, traefik.EntryPoints, middlewares, notes) { Namesake = namesake }.Read());
+                TraefikRouter reader = new(router, source, traefik, middlewares, notes) { Namesake = namesake, Backends = backends };
+                _services[reader.Target].Routes.AddRange(reader.Read());
             }
 
             foreach (TraefikObject router in source.Labels["tcp.routers"].Values)
-                routes.AddRange(Tcp(router, source, traefik.EntryPoints, notes));
+            {
+                LabelRoute[] ports = _isExtended ? TraefikTcpPorts.Read(router, source, traefik, seen) : [];
+                routes.AddRange(ports.Length > 0 ? ports : Tcp(router, source, traefik.EntryPoints, notes));
+            }
         }
+
+        bool IsBehind(ServiceSpec service) => TraefikInstance.InFrontOf(service, _instances).Contains(traefik);
+    }
+
+    /// <summary>An entry point redirects the requests that match no router too.</summary>
+    private void RedirectOtherHosts(IReadOnlyList<ServiceSpec> services)
+    {
+        if (_instances is not [{ Service: { } owner, EntryPoints.Redirecting: { } entry }]) return;
+        RouteSpec fallback = TraefikService.FallbackRedirect with { IsPermanent = entry.IsRedirectPermanent };
+        LabelRoute[] fromLabels = [.. services.SelectMany(service => _services[service].Routes)];
+        bool hasSites = fromLabels.Any(static route => route is { IsBlocker: false, Spec.TcpPort: 0 });
+
+        // It would outrank the wildcard routes of specs, which were never behind Traefik.
+        bool hasWildcard = services.SelectMany(static service => service.Routes).Any(static route => route.Host.StartsWith('*'));
+        if (hasSites && !hasWildcard && !fromLabels.Any(route => route.Spec.ConflictsWith(fallback)))
+            _services[owner].Routes.Add(new(fallback));
     }
 
     private static string? FindNamesake(TraefikObject router, TraefikSource source, IEnumerable<TraefikSource> owners) => owners
@@ -96,6 +122,11 @@ internal sealed class TraefikRoutes
             return ClusterError.Invalid("it does not specify which Traefik service it routes to");
         }
 
+        return WithOptions(route, service, notes);
+    }
+
+    public static Result<RouteSpec> WithOptions(RouteSpec route, TraefikObject? service, List<string> notes)
+    {
         foreach ((string key, string value) in service?.Values ?? [])
         {
             Result<RouteSpec> next = key.ToLowerInvariant() switch
@@ -142,7 +173,7 @@ internal sealed class TraefikRoutes
         bool isByName = rule.Unknown is null && rule.Alternatives.TrueForAll(static one => one.Path.Length == 0);
         bool isPassedThrough = TraefikLabels.IsTrue(router["tls.passthrough"]) && ports.Secure is not null;
 
-        string? problem = source.Unserved ?? source.Problem;
+        string? problem = source.IsOfFiles ? "TCP routers in files are not supported" : source.Unserved ?? source.Problem;
         if (!isByName || !isPassedThrough || mayBeGuarded || !route.IsOk)
             problem ??= "only HostSNI with tls.passthrough on websecure is supported for TCP; use a route tcp:PORT";
         IEnumerable<RouteSpec> hosts =
@@ -150,7 +181,7 @@ internal sealed class TraefikRoutes
         if (problem is null) return hosts.Select(host => new LabelRoute(host with { Port = route.Value.Port }));
 
         notes.Add($"router {router.Name} is ignored: {problem}");
-        if (!mayBeGuarded) return [];
+        if (!mayBeGuarded && !source.IsOfFiles) return [];
 
         // Without TLS, a TCP router takes the plain connections of its entry points before any HTTP router.
         if (!TraefikRouter.HasTls(router, entryPoints.AreExact))

@@ -15,6 +15,31 @@ public static class TraefikService
     /// <summary>Keeps the public TCP ports of a stopped Traefik, as <c>80:8000,443:8443</c>.</summary>
     public const string PortsLabel = "cluster.traefik.ports";
 
+    /// <summary>Keeps the lowest TCP port of a Compose file's <c>expose</c>, for routers without a port label.</summary>
+    public const string ExposeLabel = "cluster.traefik.expose";
+
+    /// <summary>An entry point's redirect, for requests that no other route takes.</summary>
+    public static readonly RouteSpec FallbackRedirect =
+        new() { Host = RouteSpec.AnyHost, Port = RouteSpec.HttpPort, Tls = RouteTls.Off, Redirect = RouteSpec.ToHttps, Priority = 1 };
+
+    /// <summary>Adds <see cref="ExposeLabel"/> to a service that needs it.</summary>
+    public static ServiceSpec WithExposedPorts(ServiceSpec service, IEnumerable<string> exposed)
+    {
+        TraefikLabels[] labels = [new(service.Labels), new(service.Container.Labels)];
+        if (!labels.Any(static one => one["http.routers"].Count > 0 && !one.HasPort))
+        {
+            return service;
+        }
+
+        int? lowest = exposed
+            .Where(static text => !text.EndsWith("/udp", StringComparison.OrdinalIgnoreCase))
+            .Min(static text => ParsePort(text.Split('/', '-')[0]));
+        return lowest is null ? service : service with { Labels = service.Labels.With(ExposeLabel, $"{lowest}") };
+    }
+
+    internal static int? ParsePort(string? text) =>
+        ushort.TryParse(text, CultureInfo.InvariantCulture, out ushort port) && port > 0 ? port : null;
+
     /// <summary>Returns whether the service runs Traefik and publishes port 80 or 443.</summary>
     public static bool IsTraefik(ServiceSpec service) => service.Ports.Any(IsWebPort) && RunsTraefik(service.Container);
 

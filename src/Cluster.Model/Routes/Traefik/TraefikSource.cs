@@ -6,6 +6,11 @@ internal sealed record TraefikSource(ServiceSpec Service, TraefikLabels Labels, 
     /// <summary>Why the cluster serves none of the routers, although Traefik may; null if it serves them.</summary>
     public string? Unserved { get; init; }
 
+    /// <summary>Whether Traefik uses the labels, because of <c>traefik.enable</c> or by default.</summary>
+    public bool IsEnabled { get; init; }
+
+    public bool IsOfFiles { get; init; }
+
     /// <summary>Why all routers are closed, or null.</summary>
     public string? Problem { get; init; }
 
@@ -27,10 +32,9 @@ internal sealed record TraefikSource(ServiceSpec Service, TraefikLabels Labels, 
                 continue;
             }
 
-            TraefikProvider? provider =
-                traefik.Providers.Count == 0
-                    ? new() { ReadsServices = isOfService }
-                    : traefik.Providers.Find(candidate => candidate.ReadsServices == isOfService);
+            TraefikProvider? provider = !traefik.KnowsProviders
+                ? new() { ReadsServices = isOfService }
+                : traefik.Providers.Find(candidate => candidate.ReadsServices == isOfService);
             if (provider is null)
             {
                 string kind = isOfService ? "service" : "container";
@@ -47,7 +51,15 @@ internal sealed record TraefikSource(ServiceSpec Service, TraefikLabels Labels, 
                 continue;
             }
 
-            TraefikSource source = new(service, labels, provider);
+            // Traefik's Docker provider takes a missing port from the container. Its Swarm provider cannot.
+            bool mayHavePort = labels.HasPort || !isOfService;
+            bool isExposed = traefik.AppliesDefaults && provider.ExposesByDefault && mayHavePort;
+            TraefikSource source = new(service, labels, provider) { IsEnabled = labels.IsEnabled ?? isExposed };
+            if (traefik.AppliesDefaults)
+            {
+                source.AddDefaultRules(traefik);
+            }
+
             source = source with
             {
                 Unserved = source.FindWhyUnserved(traefik),
@@ -65,6 +77,45 @@ internal sealed record TraefikSource(ServiceSpec Service, TraefikLabels Labels, 
         return sources;
     }
 
+    /// <summary>Returns the routers of the file provider, as if they were labels of the Traefik service.</summary>
+    public static TraefikSource OfFiles(TraefikInstance traefik)
+    {
+        TraefikLabels labels = new(Specs.Labels.Empty);
+        foreach (string section in (string[])["http.routers", "http.services", "http.middlewares", "tcp.routers"])
+        {
+            labels[section] = traefik.FileProvider[section];
+        }
+
+        return new(traefik.Service!, labels, new())
+        {
+            IsEnabled = true,
+            IsOfFiles = true,
+            Problem = traefik.Problem,
+        };
+    }
+
+    public bool IsReachedBy(TraefikInstance traefik) =>
+        Service.Name == traefik.Name || traefik.NetworksSharedWith(Service).Any();
+
+    private void AddDefaultRules(TraefikInstance traefik)
+    {
+        // Traefik's own port label is a placeholder that makes it read its other labels.
+        SortedDictionary<string, TraefikObject> routers = Labels["http.routers"];
+        if (Labels.NeedsDefaultRouter && Service.Name != traefik.Name)
+        {
+            string name = TraefikDefaultRule.Normalize(Service.Name);
+            routers[name] = new(name);
+        }
+
+        foreach (TraefikObject router in routers.Values.Where(static router => string.IsNullOrEmpty(router["rule"])))
+        {
+            if (IsReachedBy(traefik) && TraefikDefaultRule.Render(Provider, Service) is { } rule)
+            {
+                router.Values["rule"] = rule;
+            }
+        }
+    }
+
     private string? FindWhyUnserved(TraefikInstance traefik)
     {
         bool isSecondChoice = !Provider.ReadsServices && TraefikLabels.Has(Service.Labels);
@@ -73,9 +124,20 @@ internal sealed record TraefikSource(ServiceSpec Service, TraefikLabels Labels, 
             return "its container labels are not read, because it has Traefik labels as a service too";
         }
 
-        if (Labels.IsEnabled is null)
+        if (!IsEnabled)
         {
             return "its Traefik labels are not read, because traefik.enable=true is missing";
+        }
+
+        bool needsPort = traefik.AppliesDefaults && Provider.ReadsServices && Labels["http.routers"].Count > 0;
+        if (needsPort && !Labels.HasPort && Service.Labels.Get(TraefikService.ExposeLabel) is null)
+        {
+            return "its routers are not served, as under Traefik: it needs the label traefik.http.services.NAME.loadbalancer.server.port";
+        }
+
+        if (Labels.IsEnabled is null && !IsReachedBy(traefik))
+        {
+            return $"it is not exposed by default, because it shares no network with service {traefik.Name}";
         }
 
         return Service.Network == NetworkMode.Bridge

@@ -61,6 +61,8 @@ public sealed class PageSite(TimeProvider time, Func<ClusterConnection> connect,
             HttpStatusCode.Forbidden, $"{viewer.Name} has read-only access: actions on volumes require the operator role", ct),
         ("POST", "volume-command") =>
             FollowAsync(exchange, (_, events, ending) => RunVolumeCommandAsync(exchange, events, ending), ct),
+        ("GET", "route-logs") => FollowAsync(
+            exchange, (daemon, events, ending) => RouteLogs.RouteLogFeed.RunAsync(daemon, events, exchange, ending), ct),
         ("GET", "logs") => FollowAsync(
             exchange, (daemon, events, ending) => new LogFeed(daemon, events, exchange).RunAsync(ending), ct),
         ("GET", _) when PageQueries.Find(path) is { } ask =>

@@ -131,6 +131,8 @@ public sealed partial class ManagerRole
         ExecService exec = new(nodeExec, _control.Committed, authorizer, audit, options.Loggers.CreateLogger<ExecService>());
         LogsService logs = new(nodeLogs, _control.Committed, options.TimeProvider)
         {
+            Proxies = new(nodeExec.TryRunAsync, options.TimeProvider),
+            Self = options.NodeId,
             Nodes = new NodeLogClient(nodeExec.TryRunAsync, nodeLogs, _control.Committed, options.TimeProvider),
             Authorizer = authorizer,
         };

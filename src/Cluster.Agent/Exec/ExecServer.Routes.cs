@@ -23,6 +23,11 @@ internal sealed partial class ExecServer
         return 0;
     });
 
+    public void Start(ManagerMessage.RouteLogRequest request) =>
+        _searches.Start(request.ExecId, (others, ct) => ServeAsync(
+            request.ExecId, "searching the access log",
+            (client, token) => RouteLogs.RouteLogServer.ServeAsync(Proxy, request.Query, others, client, token), ct));
+
     /// <summary>Connections are counted apart from commands, so that a browser cannot block an exec.</summary>
     public void Start(ManagerMessage.ForwardRequest request) => Start(
         _forwards, request.ExecId, $"forwarding a connection to task {request.TaskId}", async (client, ct) =>

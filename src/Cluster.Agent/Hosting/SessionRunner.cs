@@ -161,6 +161,9 @@ internal sealed partial class SessionRunner(
                 case ManagerMessage.LogSearchRequest request:
                     commands.Start(request, options.Logs is { } store ? new LogQueryServer(store, options.NodeId) : null);
                     break;
+                case ManagerMessage.RouteLogRequest request:
+                    commands.Start(request);
+                    break;
                 case ManagerMessage.LogRequest request:
                     logs.Start(request);
                     break;

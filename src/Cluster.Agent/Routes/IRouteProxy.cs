@@ -28,6 +28,10 @@ public interface IRouteProxy
     /// <summary>Has the proxy send test requests to these tasks when it is next asked. Later counters have the results.</summary>
     void Probe(IReadOnlyList<string> taskIds);
 
+    /// <summary>Reads the access log, also while no proxy runs.</summary>
+    Task SearchLogAsync(
+        Api.V1.NodeRouteLogQuery query, Api.RouteLogs.RouteLogFilter filter, Func<Api.V1.RouteLogBatch, Task> send, CancellationToken ct);
+
     /// <summary>Asks the proxy for its counters. Returns null without routes, or if it does not answer soon.</summary>
     Task<Api.V1.ProxyStatus?> ReadCountersAsync(CancellationToken ct);
 }

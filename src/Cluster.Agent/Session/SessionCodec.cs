@@ -139,6 +139,7 @@ internal static class SessionCodec
         if (request.Start?.ReadUsage == true) return new ManagerMessage.UsageRequest(request.ExecId);
         if (request.Start?.Question is { } question) return new ManagerMessage.Question(request.ExecId, question);
         if (request.Start?.LogQuery is { } query) return new ManagerMessage.LogSearchRequest(request.ExecId, query);
+        if (request.Start?.RouteLogQuery is { } routeLog) return new ManagerMessage.RouteLogRequest(request.ExecId, routeLog);
         if (request.Start?.ReadProxy == true) return new ManagerMessage.ProxyRequest(request.ExecId);
         TaskId task = TaskIdOf(request.Start?.TaskId ?? "", "start.task_id");
         if (request.Start is { ForwardPort: > 0 and <= ushort.MaxValue } forward)

@@ -107,6 +107,9 @@ public abstract record ManagerMessage
     /// <summary>Requests a search of the node's logs.</summary>
     public sealed record LogSearchRequest(string ExecId, Api.V1.NodeLogQuery Query) : ManagerMessage;
 
+    /// <summary>Requests a search of the node's access log.</summary>
+    public sealed record RouteLogRequest(string ExecId, Api.V1.NodeRouteLogQuery Query) : ManagerMessage;
+
     /// <summary>Requests running a command in a task's container.</summary>
     public sealed record ExecRequest(string ExecId, TaskId TaskId, ExecPlan Plan) : ManagerMessage;
 

@@ -84,7 +84,8 @@ internal sealed class CliRoot(CliContext context, string? typedWord)
         Noun("firewall", "Open this machine's firewall, ufw or firewalld, for the cluster", () =>
             [new Firewalls.FirewallAllowCommand(context), new Firewalls.FirewallRevokeCommand(context)]),
         Noun("route", "Manage HTTP routing: forward requests on ports 80 and 443 to services by host name", () =>
-            [new RouteListCommand(context), new RouteInspectCommand(context), new RouteConfigCommand(context)]),
+            [new RouteListCommand(context), new RouteInspectCommand(context), new RouteLogs.RouteLogsCommand(context),
+                new RouteConfigCommand(context)]),
         Files(SecretKind.Secret, "Manage secrets: confidential files for containers"),
         Files(SecretKind.Config, "Manage configs: non-confidential files for containers"),
         Noun("task", "Manage tasks: single attempts to run a container of a service", () =>

@@ -10,9 +10,11 @@ internal sealed class RouteConfigCommand : CliCommand
     private const int MaxRootBytes = 32 << 10;
 
     private static readonly string[] Challenges = ["auto", "http", "tls-alpn", "dns"];
+    private static readonly string[] LogModes = ["on", "errors", "off"];
 
     private readonly Option<string> _server, _email, _roots, _challenge, _dashboard;
     private readonly AcmeFlags _acme;
+    private readonly Option<string> _accessLog;
     private readonly Option<bool> _labels, _root;
     private readonly EdgeFlags _edge;
 
@@ -30,6 +32,8 @@ internal sealed class RouteConfigCommand : CliCommand
             "ACME challenge type: auto (default), http, tls-alpn, or dns with --acme-dns-provider or 'clusterd --acme-dns-hook'");
         _challenge.AcceptOnlyFromAmong(Challenges);
         _acme = new((name, description) => Text(name, description));
+        _accessLog = Text("--access-log", "What the nodes record for 'route logs': on (default), errors, or off");
+        _accessLog.AcceptOnlyFromAmong(LogModes);
         _labels = Switch(
             "--traefik-labels", "Create routes from the traefik.* labels of services; --traefik-labels=false disables this");
         _dashboard = Text("--dashboard", "Serve the dashboard at this host name, such as cluster.example.com, on port 443 of every node; or off");
@@ -48,6 +52,8 @@ internal sealed class RouteConfigCommand : CliCommand
         if (change.DashboardHost.Length > 0 && config.DashboardHost.Length == 0)
             throw new CliException(Model.FeatureLevels.TooLow("the dashboard cannot have a route").Message);
         EdgeFlags.CheckApplied(change, config);
+        if (change.HasAccessLog && config.AccessLog != change.AccessLog)
+            throw new CliException(Model.FeatureLevels.TooLow("the access log cannot be configured").Message);
         if (change.TraefikLabels) await TraefikStacks.WarnOfAllAsync(daemon, Context, ct);
         await TraefikStacks.WarnIfBasicAsync(Context, config);
         if (flags.GetValue(_root))
@@ -63,6 +69,8 @@ internal sealed class RouteConfigCommand : CliCommand
         await Output.WriteLineAsync($"ACME challenge:  {Challenges.ElementAtOrDefault((int)config.Challenge)}");
         foreach (string line in AcmeFlags.Describe(config.Acme)) await Output.WriteLineAsync(line);
         await Output.WriteLineAsync($"Traefik labels:  {(config.TraefikLabels ? "on" : "off")}");
+        if (change.HasAccessLog || config.HasAccessLog)
+            await Output.WriteLineAsync($"Access log:      {LogModes.ElementAtOrDefault((int)config.AccessLog)}");
         if (config.DashboardHost.Length > 0) await Output.WriteLineAsync($"Dashboard:       https://{config.DashboardHost}");
         await EdgeFlags.PrintAsync(config, Output);
     }
@@ -84,6 +92,7 @@ internal sealed class RouteConfigCommand : CliCommand
 
         if (flags.GetValue(_dashboard) is { } host) change.DashboardHost = host == "off" ? "" : host.ToLowerInvariant();
         change.Acme = await _acme.ReadAsync(Context, flags, ct);
+        if (flags.GetValue(_accessLog) is { } mode) change.AccessLog = (RouteLogMode)Array.IndexOf(LogModes, mode);
         if (flags.GetValue(_email) is { } email) change.AcmeEmail = email;
         if (flags.GetValue(_challenge) is { } challenge)
             change.Challenge = (RouteChallenge)Array.IndexOf(Challenges, challenge);

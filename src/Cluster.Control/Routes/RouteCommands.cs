@@ -113,6 +113,7 @@ public static class RouteCommands
             $"ACME server '{server}' is not the https URL of a directory",
         { AcmeEmail: { Length: > 0 } email } when email.Split('@') is not [{ Length: > 0 }, { Length: > 0 }] =>
             $"'{email}' is not an email address",
+        _ when !Enum.IsDefined(settings.Proxy.AccessLog) => "access_log: this version supports on, errors and off",
         _ when !Enum.IsDefined(settings.Challenge) => "this version does not support the challenge type",
         _ => null,
     };

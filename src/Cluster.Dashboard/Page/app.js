@@ -17,7 +17,7 @@ const groups = [
     ['stacks', t('Stacks'), 'stacks-view', 'stack-view'],
     ['services', t('Services'), 'services-view', 'service-view'],
     ['jobs', t('Jobs'), 'jobs-view'],
-    ['routes', t('Routes'), 'routes-view'],
+    ['routes', t('Routes'), 'routes-view', 'route-logs-view'],
   ],
   [
     ['nodes', t('Nodes'), 'nodes-view', 'node-view'],

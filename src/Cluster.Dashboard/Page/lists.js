@@ -5,7 +5,8 @@ import {h} from './dom.js';
 import {isOver, toneOf, wordOf} from './judgement.js';
 import {t, tn} from './language.js';
 import {
-  card, facts, filter, gone, loaded, nodeLink, outside, serviceLink, some, stackLink, table, taskLink, taskName, title,
+  card, facts, filter, gone, link, loaded, nodeLink, outside, serviceLink, some, stackLink, table, taskLink, taskName,
+  title,
 } from './parts.js';
 import {createButton, fileButtons} from './secret-actions.js';
 import {
@@ -18,11 +19,11 @@ const users = services => services.length > 0 ? some(services.sort(byName), serv
 const serviceNamed = text => cluster.named('service', text) ? serviceLink(cluster.named('service', text)) : text;
 
 /** Defines a page with a filter. */
-function page(element, heading, label, render) {
+function page(element, heading, label, render, action) {
   customElements.define(element, class extends View {
     render() {
       const search = filter(label);
-      return h('article', null, title(heading, {actions: search.field}), render(search));
+      return h('article', null, title(heading, {actions: [search.field, action]}), render(search));
     }
   });
 }
@@ -68,7 +69,7 @@ page('routes-view', t('Routes'), t('Host or service'), ({matches, unless}) => lo
       empty: unless(nothing(t('No routes yet. A route forwards HTTP and HTTPS requests for a host name to a service:'),
         'cluster service update --route-add shop.example.org web')),
     })),
-  ]));
+  ]), link('#/routes/logs', t('Access log')));
 
 /** The ingress network carries the requests to published ports. */
 const membersOf = network => cluster.all('service').filter(service => service.networks.includes(network.name)

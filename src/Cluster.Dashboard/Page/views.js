@@ -9,6 +9,7 @@ import {t} from './language.js';
 import './lists.js';
 import './nodes.js';
 import {icon} from './parts.js';
+import './route-logs.js';
 import './service.js';
 import './services.js';
 import './stacks.js';

@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using Cluster.Api.V1;
 using Cluster.Manager.EventLoop;
+using Cluster.Manager.RouteLogs;
 using Cluster.Model.Objects;
 using Cluster.Model.States;
 using Cluster.Store;
@@ -21,6 +22,18 @@ internal sealed class LogsService(NodeLogs logs, Observed<StoreSnapshot> committ
     public required NodeLogClient Nodes { private get; init; }
 
     public required Authorization.Authorizer Authorizer { private get; init; }
+
+    public required NodeRouteLogClient Proxies { private get; init; }
+
+    public required NodeId Self { private get; init; }
+
+    public override async Task SubscribeRouteLogs(
+        SubscribeRouteLogsRequest request, IServerStreamWriter<RouteLogBatch> responseStream, ServerCallContext context)
+    {
+        RouteLogPlan plan = new(request, Authorizer.CallerOf(context).Scope, committed.Current, Self);
+        using RouteLogSearch search = new(plan, Proxies, committed, timeProvider);
+        await search.RunAsync(responseStream, context.CancellationToken);
+    }
 
     public override async Task SubscribeLogs(SubscribeLogsRequest request, IServerStreamWriter<LogBatch> responseStream, ServerCallContext context)
     {

@@ -128,7 +128,7 @@ internal static class FieldTable
             ["ExecStart"] = new(
                 "task_id command env user working_directory interactive terminal node_id list_processes detached "
                     + "detach_keys signal one_run volume_request forward_port attach",
-                denied: "read_image read_usage csi_call forward_on_host read_proxy question log_query"
+                denied: "read_image read_usage csi_call forward_on_host read_proxy question log_query route_log_query"
             ),
             ["TerminalSize"] = new("columns rows"),
 
@@ -224,6 +224,9 @@ internal static class FieldTable
             ["WatchRequest"] = new("after_version kinds service_id since_ticks until_ticks with_previous with_volumes"),
             ["SubscribeLogsRequest"] = new("service_id task_id follow tail since_ticks positions search"),
             ["LogSearch"] = new("until_ticks matches stream service_ids names stack retained_since_ticks"),
+            ["SubscribeRouteLogsRequest"] = new("selection nodes follow tail positions resume_ticks"),
+            ["RouteLogSelection"] = new("host statuses services since_ticks until_ticks"),
+            ["RouteLogPosition"] = new("node_id kind offset"),
             ["LogMatch"] = new("pattern fixed ignore_case excluded"),
             ["TaskLogPosition"] = new("task_id at_ticks"),
             ["ReadUsageRequest"] = new("service machines"),

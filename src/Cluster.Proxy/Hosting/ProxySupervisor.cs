@@ -92,6 +92,10 @@ public sealed partial class ProxySupervisor(string directory, string program, Ti
         if (_routes is { Count: > 0 }) ProxyMetrics.Write(text, await ReadCountersAsync(ct));
     }
 
+    public Task SearchLogAsync(
+        V1.NodeRouteLogQuery query, Api.RouteLogs.RouteLogFilter filter, Func<V1.RouteLogBatch, Task> send, CancellationToken ct) =>
+        new RouteLogs.AccessLogSearch(query, filter, send, time) { Problem = DescribeLogProblem }.RunAsync(AccessLogDirectory, ct);
+
     public void Probe(IReadOnlyList<string> taskIds) => Volatile.Write(ref _toProbe, taskIds);
 
     public async Task<V1.ProxyStatus?> ReadCountersAsync(CancellationToken ct)
@@ -231,6 +235,13 @@ public sealed partial class ProxySupervisor(string directory, string program, Ti
             await Task.Delay(StartPause, time, ct);
         }
     }
+
+    private string DescribeLogProblem() => _status switch
+    {
+        { AccessLogError: { Length: > 0 } error } => $"the proxy cannot write the access log: {error}",
+        { Program: { Length: > 0 } running } when running != _version => "the proxy is of another version, and may keep no access log",
+        _ => "",
+    };
 
     private IOException Ended() => new($"its process has exited; see {Path.Combine(directory, "log")}");
 

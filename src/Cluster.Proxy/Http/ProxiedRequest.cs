@@ -44,9 +44,6 @@ internal sealed class ProxiedRequest(HttpContext http, IHttpForwarder forwarder,
     /// <summary>For the access log: why the proxy has made the response itself, or has ended it early.</summary>
     public string? Reason { get; set; }
 
-    /// <summary>False keeps the request out of the access log.</summary>
-    public bool IsLogged { get; set; } = true;
-
     /// <summary>Called with the headers of the task's response, before the route changes them.</summary>
     public Action<IHeaderDictionary>? TaskResponds { get; set; }
 

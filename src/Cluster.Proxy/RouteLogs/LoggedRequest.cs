@@ -19,11 +19,6 @@ internal readonly struct LoggedRequest(ProxiedRequest request)
 
     public void End(AccessLog log)
     {
-        if (!request.IsLogged)
-        {
-            return;
-        }
-
         HttpResponse response = request.Http.Response;
         bool gotNothing = request.Reason == ForwardingFailure.ClientLeft && !response.HasStarted;
         _entry.Status = gotNothing ? StatusCodes.Status499ClientClosedRequest : response.StatusCode;

@@ -17,6 +17,9 @@ internal sealed class SegmentDirectory(string root, V1.RouteLogKind kind)
 
     public string Location { get; } = Path.Combine(root, NameOf(kind));
 
+    /// <summary>A node removes this directory when it leaves its cluster.</summary>
+    public string? Parent => Path.GetDirectoryName(root);
+
     public static int MaxBytesOf(V1.RouteLogKind kind) => kind == V1.RouteLogKind.Unspecified ? 64 << 20 : 16 << 20;
 
     public string PathOf(long start) => Path.Combine(Location, start.ToString("D19", CultureInfo.InvariantCulture));

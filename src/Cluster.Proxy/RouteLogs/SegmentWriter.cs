@@ -50,7 +50,8 @@ internal sealed class SegmentWriter(SegmentDirectory directory)
 
     private SafeFileHandle Lock()
     {
-        if (!OperatingSystem.IsWindows())
+        // The last requests of a node that has left must not appear in its next cluster.
+        if (!OperatingSystem.IsWindows() && Directory.Exists(directory.Parent))
         {
             Directory.CreateDirectory(
                 directory.Location,

@@ -24,6 +24,17 @@ internal static class ObservationRules
                     view.Redact(response.Warnings);
                 },
             },
+            new ScopeRule<SubscribeRouteLogsRequest, RouteLogBatch>("Logs/SubscribeRouteLogs")
+            {
+                Reduce = static (view, response) =>
+                {
+                    response.Entries.Keep(entry => view.OwnsService(entry.ServiceId));
+                    foreach (RouteLogEntry entry in response.Entries.Where(static entry => entry.Reason.Length > 0))
+                    {
+                        entry.Reason = view.Redact(entry.Reason);
+                    }
+                },
+            },
             new ScopeRule<ReadUsageRequest, NodeUsage>("Usage/ReadUsage")
             {
                 Check = static (view, request) =>

@@ -175,6 +175,21 @@ internal sealed class FakeLogs : Logs.LogsBase
     /// <summary>What is printed after the manager has gone away; null: it stays.</summary>
     public LogBatch? AfterBreak { get; set; }
 
+    /// <summary>One for each call. The manager goes away after each but the last.</summary>
+    public List<RouteLogBatch> RouteBatches { get; } = [];
+
+    public SubscribeRouteLogsRequest? AskedForRoutes { get; private set; }
+
+    public override async Task SubscribeRouteLogs(
+        SubscribeRouteLogsRequest request, IServerStreamWriter<RouteLogBatch> responseStream, ServerCallContext context)
+    {
+        AskedForRoutes = request;
+        await responseStream.WriteAsync(RouteBatches[0], context.CancellationToken);
+        if (RouteBatches.Count == 1) return;
+        RouteBatches.RemoveAt(0);
+        throw new RpcException(new Status(StatusCode.Unavailable, "the manager stops"));
+    }
+
     public override async Task SubscribeLogs(SubscribeLogsRequest request, IServerStreamWriter<LogBatch> responseStream, ServerCallContext context)
     {
         if (!Searches && request.ServiceId.Length + request.TaskId.Length == 0)

@@ -30,7 +30,7 @@ public sealed class TraefikMiddlewareTests
         "rate-limit=6/1s,rate-limit-by=header:Key"
     )]
     [InlineData("inflightreq.amount=3", "max-requests=3,max-requests-by=host")]
-    [InlineData("ipallowlist.sourcerange[10]=::3 sourcerange[2]=::2 ipstrategy.depth=0", "allow=::2,allow=::3")]
+    [InlineData("ipallowlist.sourcerange=::2,::3 ipstrategy.depth=0", "allow=::2,allow=::3")]
     [InlineData(
         "forwardauth.address=http://sso:9091/api trustForwardHeader=true maxResponseBodySize=8192 authResponseHeaders=A,B",
         "forward-auth=http://sso:9091/api,forward-auth-header=A,forward-auth-header=B"
@@ -65,6 +65,8 @@ public sealed class TraefikMiddlewareTests
     [InlineData("ratelimit.average=many", "whole number")]
     [InlineData("errors.service=missing status=404", "missing")]
     [InlineData("redirectregex.regex=(?!a) replacement=/", "regular expression")]
+    [InlineData("ipallowlist.sourcerange[0]=::1", "with commas")]
+    [InlineData("chain.middlewares[0]=login", "middlewares[0]")]
     [InlineData("compress=false", "not true")]
     [InlineData("digestauth.users=a:b:c", "digestauth.users")]
     public void Closes_the_router_and_names_what_is_not_understood(string middleware, string note)

@@ -147,6 +147,10 @@ internal sealed class TraefikMiddlewares(bool isExtended)
             return false;
         }
 
-        return HarmlessTypes.Contains(key.Split('.')[0]) || (isExtended && HarmlessGuardOptions.Contains(key));
+        // Traefik ignores an indexed item too, but one of a chain may be meant as a guard.
+        string type = key.Split('.')[0];
+        bool isIgnoredItem = key.EndsWith(']') && type is "stripprefix" or "stripprefixregex" or "forwardauth";
+        bool isHarmlessOption = isIgnoredItem || HarmlessGuardOptions.Contains(key);
+        return HarmlessTypes.Contains(type) || (isExtended && isHarmlessOption);
     }
 }

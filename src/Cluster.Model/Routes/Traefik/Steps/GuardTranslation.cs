@@ -6,6 +6,8 @@ namespace Cluster.Model.Routes.Traefik.Steps;
 /// <summary>Translates the middlewares that decide who reaches a site.</summary>
 internal static class GuardTranslation
 {
+    private const string MissingList = "is missing: give one list with commas";
+
     public static RouteMiddleware[] BasicAuth(
         MiddlewareOptions options,
         Func<string, Result<ValueList<string>>> readUsers
@@ -26,7 +28,7 @@ internal static class GuardTranslation
 
         if (users.IsEmpty)
         {
-            options.Refuse("users", "is missing");
+            options.Refuse("users", MissingList);
         }
 
         if (options.IsExtended)
@@ -59,7 +61,7 @@ internal static class GuardTranslation
         ValueList<string> subnets = options.List("sourcerange");
         if (subnets.IsEmpty)
         {
-            options.Refuse("sourcerange", "is missing");
+            options.Refuse("sourcerange", MissingList);
         }
 
         return [new AllowList { Subnets = subnets, IsForForwardedClient = depth == 1 }];

@@ -108,9 +108,15 @@ internal sealed class MiddlewareOptions
         return null;
     }
 
-    /// <summary>Reads a list with commas, and the items <c>option[0]</c>, <c>option[1]</c> and so on.</summary>
+    /// <summary>Reads a list with commas, and from a file the items <c>option[0]</c>, <c>option[1]</c> and so on.</summary>
     public ValueList<string> List(string option)
     {
+        // In labels, Traefik accepts indexes on a list of texts, and drops their values.
+        if (!_middleware.Name.EndsWith("@file", StringComparison.Ordinal))
+        {
+            return [.. TraefikLabels.ListOf(Text(option))];
+        }
+
         IEnumerable<string> indexed = NamesAfter(option + "[")
             .Where(static rest => rest is [.. var index, ']'] && index.All(char.IsAsciiDigit))
             .OrderBy(static rest => rest.Length)

@@ -128,7 +128,8 @@ public sealed class TraefikDefaultsTests
     public void A_router_without_a_service_redirects_and_refuses_the_rest()
     {
         ServiceSpec site = Site(
-            Port, "http.routers.site.service=noop@internal",
+            Port,
+            "http.routers.site.service=noop@internal",
             "http.routers.site.middlewares=move",
             "http.middlewares.move.redirectregex.regex=^http://a.org/old",
             "http.middlewares.move.redirectregex.replacement=http://b.org/"

@@ -185,7 +185,8 @@ public sealed class TraefikFilesTests
     [InlineData("# nobody", "403")]
     public void Users_from_a_secret_apply_and_are_not_shown(string text, string expected)
     {
-        ServiceSpec site = Site(Port, 
+        ServiceSpec site = Site(
+            Port,
             "http.routers.site.middlewares=own",
             "http.middlewares.own.basicauth.usersfile=/run/secrets/users"
         );

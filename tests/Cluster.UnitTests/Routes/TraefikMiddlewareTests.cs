@@ -43,7 +43,7 @@ public sealed class TraefikMiddlewareTests
         TraefikCluster cluster = new(isExtended: true, SiteWith([middleware]));
         Assert.Equal("", cluster.Notes);
         Assert.Equal(
-            $"a.org,port=80,{options}".TrimEnd(','),
+            $"a.org,port=80,timeout=24h0m0s,{options}".TrimEnd(','),
             RouteSyntax.Format(Assert.Single(cluster.Table.Services[0].Routes))
         );
     }

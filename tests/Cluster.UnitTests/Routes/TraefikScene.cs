@@ -58,7 +58,8 @@ internal sealed class TraefikScene
     {
         _files[path] = new()
         {
-            Kind = kind, Labels = OfStack,
+            Kind = kind,
+            Labels = OfStack,
             Name = path.Split('/')[^1],
             Content = [.. Encoding.UTF8.GetBytes(text)],
         };
@@ -90,7 +91,8 @@ internal sealed class TraefikScene
             [
                 .. sites
                     .Prepend(door)
-                    .Select(static service => service.Networks.IsEmpty ? On("front", service) : service).Select(static service => service with { Labels = service.Labels.With(StackRecord.Label, "all") }),
+                    .Select(static service => service.Networks.IsEmpty ? On("front", service) : service)
+                    .Select(static service => service with { Labels = service.Labels.With(StackRecord.Label, "all") }),
             ],
         };
         Control.Do(t => StackCommands.Deploy(t, stack, prune: false, Control.Ids));

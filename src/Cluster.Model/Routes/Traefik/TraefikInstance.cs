@@ -24,7 +24,9 @@ internal sealed class TraefikInstance
         _stack = service.Labels.Get(StackRecord.Label);
 
         // Configuration that cannot be read may choose another syntax than the image's.
-        Version = Arguments.HiddenSource is null ? TraefikVersion.Of(service.Container.Image, Arguments["core.defaultrulesyntax"]) : default;
+        Version = Arguments.HiddenSource is null
+            ? TraefikVersion.Of(service.Container.Image, Arguments["core.defaultrulesyntax"])
+            : default;
 
         bool hasOtherProvider = false;
         string? hidden = Arguments.HiddenSource;
@@ -131,7 +133,9 @@ internal sealed class TraefikInstance
 
     /// <summary>Whether the name is that of an object of a label provider which this Traefik is known not to have.</summary>
     public bool LacksProviderOf(string name) =>
-        AppliesDefaults && name.Split('@') is [_, ("docker" or "swarm") and var suffix] && !Providers.Exists(provider => provider.Name == suffix);
+        AppliesDefaults
+        && name.Split('@') is [_, ("docker" or "swarm") and var suffix]
+        && !Providers.Exists(provider => provider.Name == suffix);
 
     public Result<ValueList<string>> ReadUsers(string path) =>
         Files is null ? ClusterError.Invalid($"no Traefik service has the file {path}") : Files.ReadUsers(path);

@@ -259,7 +259,9 @@ internal sealed class TraefikRouter
 
         if (middlewares.Append(_router["service"] ?? "").FirstOrDefault(_traefik.LacksProviderOf) is { } name)
         {
-            return ClusterError.Invalid($"it uses {name}, but service {_traefik.Name} has no provider {name.Split('@')[1]}");
+            return ClusterError.Invalid(
+                $"it uses {name}, but service {_traefik.Name} has no provider {name.Split('@')[1]}"
+            );
         }
 
         if (basis.Tls == RouteTls.Required && FindTlsProblem() is { } problem)
@@ -267,7 +269,12 @@ internal sealed class TraefikRouter
             return ClusterError.Invalid(problem);
         }
 
-        Result<RouteSpec> route = _middlewares.Apply(basis, middlewares, new(_rule, _ports is { IsTlsAssumed: true, Secure: not null }), notes);
+        Result<RouteSpec> route = _middlewares.Apply(
+            basis,
+            middlewares,
+            new(_rule, _ports is { IsTlsAssumed: true, Secure: not null }),
+            notes
+        );
         if (IsNoop && route.IsOk && route.Value.ReachesTasks())
         {
             return WithoutTasks(route.Value);

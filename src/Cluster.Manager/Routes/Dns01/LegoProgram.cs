@@ -11,6 +11,8 @@ internal sealed class LegoProgram(string program, TimeProvider time)
     public const string Missing =
         "the DNS provider needs lego, which the leader does not have: run 'apt install lego' on every manager";
 
+    public const string UseOwnRelease = "install lego's own release as /usr/local/bin/lego on every manager";
+
     /// <summary>lego names its account's files after this. Only <see cref="LegoEndpoint"/> receives it.</summary>
     public const string Account = "cluster@localhost";
 
@@ -44,7 +46,10 @@ internal sealed class LegoProgram(string program, TimeProvider time)
 
         return names.Length > 0
             ? names
-            : throw new AcmeException($"lego has no DNS provider '{provider}': 'lego dnshelp' lists them");
+            : throw new AcmeException(
+                $"lego has no DNS provider '{provider}': 'lego dnshelp' lists them. "
+                    + $"For one that Debian's build lacks, {UseOwnRelease}"
+            );
     }
 
     /// <summary>Returns the command that orders a certificate for a host.</summary>

@@ -152,7 +152,7 @@ internal sealed partial class LegoSolver(
     {
         string message = string.Join(' ', _lastMessage);
         return message.Contains("unrecognized DNS provider", StringComparison.Ordinal)
-            ? $"the leader's lego was built without provider {_settings.Acme.DnsProvider}: install lego's own release as /usr/local/bin/lego on every manager"
+            ? $"the leader's lego was built without provider {_settings.Acme.DnsProvider}: {LegoProgram.UseOwnRelease}"
             : $"lego: {credentials.Redact(message)}";
     }
 

@@ -77,7 +77,13 @@ public sealed class DnsChallengeTests : IAsyncLifetime
 
         // A build that has this provider stops at the missing credentials, before it calls anything.
         await BindAsync(LoopbackPebble.Key);
-        await UseAsync("cloudflare", "empty", "# none");
+        if (await Record.ExceptionAsync(() => UseAsync("cloudflare", "empty", "# none")) is { } early)
+        {
+            // Debian's newer builds do not list what they lack.
+            Assert.Matches("lego's own release", early.Message);
+            return;
+        }
+
         await Leader.AddAsync(Route);
         Assert.Matches("built without provider cloudflare|credentials", await Leader.WaitForErrorAsync("x.d.test"));
     }

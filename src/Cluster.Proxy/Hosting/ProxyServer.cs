@@ -30,6 +30,9 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
 {
     private const int MaxRequestLine = 16 << 10, MaxHeaderBytes = 64 << 10, MaxHeaders = 1000;
 
+    /// <summary>Kestrel's 4 KiB would cost a system call for each 4 KiB of a response. An idle connection holds no block.</summary>
+    private const int BlockBytes = 32 << 10;
+
     private static readonly TimeSpan DrainTime = TimeSpan.FromSeconds(30), HandshakeTimeout = TimeSpan.FromSeconds(10);
 
     private readonly Dictionary<int, WebApplication> _servers = [];
@@ -164,7 +167,7 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
     {
         IPEndPoint endpoint = endpointOf(port);
         Socket socket = Bind(endpoint);
-        WebApplicationBuilder builder = EmbeddedServer.CreateBuilder(DrainTime, keepsBuffers: true);
+        WebApplicationBuilder builder = EmbeddedServer.CreateBuilder(DrainTime, blockBytes: BlockBytes);
         builder.Services.AddHttpForwarder();
         builder.Services.AddSingleton<System.Diagnostics.DiagnosticSource>(new KestrelRefusals(_accessLog));
         builder.WebHost.UseSockets(sockets =>

@@ -17,16 +17,15 @@ public static class EmbeddedServer
 {
     /// <param name="stopGrace">How long requests may continue after the server is told to stop.</param>
     /// <param name="loggers">Null disables logging.</param>
-    /// <param name="keepsBuffers">For a server that is always busy. Kestrel's own pool keeps the megabytes of one upload for a
-    /// long time, whereas the pool of the process lets go of them after a minute.</param>
-    public static WebApplicationBuilder CreateBuilder(TimeSpan stopGrace, ILoggerFactory? loggers = null, bool keepsBuffers = false)
+    /// <param name="blockBytes">The size of the buffers. Over TLS, each is encrypted and sent by itself.</param>
+    public static WebApplicationBuilder CreateBuilder(TimeSpan stopGrace, ILoggerFactory? loggers = null, int blockBytes = 4096)
     {
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(loggers ?? NullLoggerFactory.Instance);
         builder.Services.AddSingleton<IHostLifetime, EmbeddedLifetime>();
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = stopGrace);
         builder.WebHost.UseKestrelCore().UseKestrelHttpsConfiguration();
-        if (!keepsBuffers) builder.Services.AddSingleton<IMemoryPoolFactory<byte>, SharedBuffers>();
+        builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(new SharedBuffers(blockBytes));
         return builder;
     }
 
@@ -51,17 +50,16 @@ public static class EmbeddedServer
     }
 
     /// <summary>
-    /// The pool of the process. Kestrel counts on its own pool's blocks: it asks for no bytes where any number will do.
+    /// The pool of the process, which lets go of the megabytes of an upload after a minute, whereas Kestrel's keeps them for long.
+    /// Kestrel counts on its own pool's blocks: it asks for no bytes where any number will do.
     /// </summary>
-    private sealed class SharedBuffers : MemoryPool<byte>, IMemoryPoolFactory<byte>
+    private sealed class SharedBuffers(int blockBytes) : MemoryPool<byte>, IMemoryPoolFactory<byte>
     {
-        private const int BlockBytes = 4096;
-
         public override int MaxBufferSize => Shared.MaxBufferSize;
 
         public MemoryPool<byte> Create(MemoryPoolOptions? options = null) => this;
 
-        public override IMemoryOwner<byte> Rent(int minBufferSize = -1) => Shared.Rent(Math.Max(minBufferSize, BlockBytes));
+        public override IMemoryOwner<byte> Rent(int minBufferSize = -1) => Shared.Rent(Math.Max(minBufferSize, blockBytes));
 
         protected override void Dispose(bool disposing)
         {

@@ -19,6 +19,7 @@ public sealed class TraefikProxyTests : RunningProxy
     [InlineData("/x?q", "301 https://a.org:8443/x?q", "redirectscheme.scheme=https port=8443 permanent=true")]
     [InlineData("/x", "200 /x", "redirectscheme.scheme=http")]
     [InlineData("/a/b/c", "200 /z/c", "stripprefix.prefixes=/a", "stripprefix.prefixes=/b", "addprefix.prefix=/z")]
+    [InlineData("/apiary", "200 /ary", "stripprefix.prefixes=/api")]
     [InlineData("/v12/x", "200 /x", @"stripprefixregex.regex=/v\d+")]
     [InlineData("/x?q", "200 /$1?q", "replacepath.path=/$1")]
     [InlineData("/a/x", "200 /x/b", "replacepathregex.regex=^/a/(.*) replacement=/$1/b")]

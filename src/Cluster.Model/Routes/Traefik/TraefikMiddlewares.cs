@@ -78,7 +78,10 @@ internal sealed class TraefikMiddlewares(bool isExtended)
             route = next.Value;
         }
 
-        bool mayBeFlat = !route.Middlewares.IsEmpty && FlatRoute.IsExactFor(route.Middlewares);
+        // On a route without a path, the field strips only whole segments. Traefik strips /api from /apiary too.
+        bool stripsText = route.Middlewares.Any(static step => step is PathRewrite { Kind: PathRewriteKind.Strip })
+            && router.Rule.Alternatives.Exists(static alternative => alternative.Path.Length == 0);
+        bool mayBeFlat = !route.Middlewares.IsEmpty && !stripsText && FlatRoute.IsExactFor(route.Middlewares);
         return mayBeFlat ? FlatRoute.Of(route) ?? route : route;
     }
 

@@ -82,7 +82,7 @@ public sealed class TraefikFilesTests
 
     [Theory]
     [InlineData("a.yml", "http: [", "invalid YAML at line")]
-    [InlineData("a.toml", "\n[http\n", "invalid TOML at line 2")]
+    [InlineData("a.toml", "\nhttp = ]\n", "invalid TOML at line 2")]
     [InlineData("a.yml", "words", "not a map")]
     [InlineData("a.yml", "x: '{{ env `A` }}'", "is a template")]
     [InlineData("a.yml", "http: {router: {a: {rule: x}}}", "no section http.router")]

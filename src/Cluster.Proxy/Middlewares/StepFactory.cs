@@ -1,6 +1,7 @@
 using Cluster.Model.Routes.Middlewares;
 using Cluster.Proxy.Cache;
 using Cluster.Proxy.Http;
+using Microsoft.AspNetCore.Http;
 
 namespace Cluster.Proxy.Middlewares;
 
@@ -103,6 +104,11 @@ internal sealed class StepFactory : IDisposable
             ErrorPage options => new PageSteps(options.Upstream, Upstreams).ForErrors(options, next),
             RateLimit options => LimitStep.Of(options, next).RunAsync,
             ConcurrencyLimit options => LimitStep.Of(options, next).RunAsync,
+            ForwardAuth { Upstream: { Service: "", IsExternal: false } missing } => request =>
+                request.RespondAsync(
+                    StatusCodes.Status403Forbidden,
+                    $"forward auth: service {missing.Host} is not found"
+                ),
             ForwardAuth options => new ForwardAuthStep(options, Upstreams, next).RunAsync,
             Caching => new CacheStep(_cache, next).RunAsync,
             AllowList options => GuardSteps.Allow(options, next),

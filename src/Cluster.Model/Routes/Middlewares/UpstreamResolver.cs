@@ -76,7 +76,8 @@ public static class UpstreamResolver
             Result<string> found = directory.Find(upstream, service.Name);
             if (found.Error is { } error && !upstream.IsExternal)
             {
-                string effect = middleware is ForwardAuth ? "requests that need it get 500" : "its page is not shown";
+                string effect =
+                    middleware is ForwardAuth ? "its routes are closed and return 403" : "its page is not shown";
                 notes.Add(new(service.Name, $"{upstream.Address} cannot be reached, so {effect}: {error.Message}"));
             }
 

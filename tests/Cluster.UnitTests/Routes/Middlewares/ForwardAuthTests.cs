@@ -79,8 +79,12 @@ public sealed class ForwardAuthTests : ScriptedSite
     [InlineData("side", false)]
     [InlineData("side", true)]
     [InlineData("127.0.0.1", true)]
-    [InlineData("missing", true)]
-    public async Task The_site_is_closed_without_a_response_of_the_server(string host, bool hasTask)
+    [InlineData("missing", true, "403 403 Forbidden")]
+    public async Task The_site_is_closed_without_a_response_of_the_server(
+        string host,
+        bool hasTask,
+        string expected = "500 500 Internal Server Error"
+    )
     {
         Side = static context =>
         {
@@ -89,7 +93,7 @@ public sealed class ForwardAuthTests : ScriptedSite
         };
         SideHasTask = hasTask;
         await RouteAsync($"forward-auth=http://{host}:{SidePort}");
-        Assert.Equal("500 500 Internal Server Error", (await GetAsync("/")).Text);
+        Assert.Equal(expected, (await GetAsync("/")).Text);
         Assert.Equal(0, Requests);
     }
 

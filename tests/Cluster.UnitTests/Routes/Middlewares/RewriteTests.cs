@@ -13,7 +13,8 @@ public sealed class RewriteTests : ScriptedSite
     public async Task The_first_redirect_that_matches_applies(string target, string location)
     {
         await RouteAsync(
-            "redirect-from=^.*/a/(.*),redirect=https://one.org/${1},redirect-from=^.*/b$,redirect=https://two.org/,redirect=https://rest.org,permanent"
+            "redirect-from=^.*/a/(.*),redirect=https://one.org/${1},"
+                + "redirect-from=^.*/b$,redirect=https://two.org/,redirect=https://rest.org,permanent"
         );
         SiteResponse response = await GetAsync(target);
         Assert.Equal((301, location), (response.Status, response["Location"]));

@@ -53,7 +53,7 @@ internal sealed class Comparison(List<Exchange> exchanges, List<ReportedRouter> 
             differences.AddRange(fields.Select(field => new Difference(own, exchange, field.Field, field.Text)));
         }
 
-        int served = exchanges.Count(static exchange => exchange.Traefik.IsServed);
+        int served = exchanges.Count(static exchange => exchange is { Traefik.IsServed: true, IsForTraefik: false });
         Verdict verdict = differences
             .Select(static difference => difference.Verdict)
             .DefaultIfEmpty(Verdict.Alike)
@@ -117,7 +117,7 @@ internal sealed class Comparison(List<Exchange> exchanges, List<ReportedRouter> 
             : routers.Where(router =>
                 router.Rule?.Contains(exchange.Probe.Url.Host, StringComparison.OrdinalIgnoreCase) == true
             );
-        IEnumerable<string> subjects = involved.Select(static router => $"router {router.Name.Split('@')[0]}");
+        IEnumerable<string> subjects = involved.SelectMany(static router => router.GivenNames()).Select(static name => $"router {name}");
         if (exchange.Traefik.Server is { } server)
         {
             subjects = subjects.Append($"service {server.Split(':')[0]}");
@@ -126,9 +126,10 @@ internal sealed class Comparison(List<Exchange> exchanges, List<ReportedRouter> 
         return subjects.Any(IsWarnedOf) ? Verdict.Differs : Verdict.DiffersSilently;
     }
 
-    private bool IsWarnedOf(string subject) =>
+    /// <summary>A warning about one router of a service says nothing about the others.</summary>
+private bool IsWarnedOf(string subject) =>
         warnings.Exists(warning =>
-            Regex.IsMatch(warning, $@"{Regex.Escape(subject)}(?![\w-])", RegexOptions.IgnoreCase)
+            Regex.IsMatch(warning, $@"{Regex.Escape(subject)}(?![\w-]|: router)", RegexOptions.IgnoreCase)
         );
 
     private IEnumerable<string> Describe(List<Difference> differences) =>

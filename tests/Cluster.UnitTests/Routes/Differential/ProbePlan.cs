@@ -76,7 +76,9 @@ internal sealed class ProbePlan(Sample sample, List<ReportedRouter> routers, IEn
         return new(bytes);
     }
 
-    private static string ExampleOf(string pattern) =>
+    private static string[] SchemesOf(int port) => port switch { 80 => ["http"], 443 => ["https"], _ => ["http", "https"], };
+
+private static string ExampleOf(string pattern) =>
         Simplifications.Aggregate(pattern, static (text, step) => Regex.Replace(text, step.Pattern, step.Text));
 
     /// <summary>Returns examples for the arguments of each use of a matcher.</summary>
@@ -117,8 +119,8 @@ internal sealed class ProbePlan(Sample sample, List<ReportedRouter> routers, IEn
         from host in hosts
         where Uri.CheckHostName(host) is UriHostNameType.Dns or UriHostNameType.IPv4
         from port in ports.Union([80, 443]).Order()
-        from path in paths
-        select new Uri($"{(port % 1000 == 443 ? "https" : "http")}://{host}:{port}/{path.TrimStart('/')}");
+        from scheme in SchemesOf(port)
+from path in paths select new Uri($"{scheme}://{host}:{port}/{path.TrimStart('/')}");
 
     private static Probe Anonymous(Uri url) =>
         new(url, "anonymous")

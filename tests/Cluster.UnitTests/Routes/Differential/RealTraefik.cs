@@ -9,7 +9,15 @@ using Cluster.Model.States;
 namespace Cluster.UnitTests.Routes.Differential;
 
 /// <summary>A router as Traefik's API reports it. Names end with their provider, as in <c>web@swarm</c>.</summary>
-internal sealed record ReportedRouter(string Name, string? Rule, string? Service, string[]? Error);
+internal sealed record ReportedRouter(string Name, string? Rule, string? Service, string[]? Error)
+{
+    public string[] EntryPoints { get; init; } = [];
+
+    /// <summary>The names that the user may have given it: an entry point with options prefixes its own.</summary>
+    public IEnumerable<string> GivenNames() =>
+        EntryPoints.Where(entryPoint => Name.StartsWith($"{entryPoint}-", StringComparison.Ordinal))
+            .Select(entryPoint => Name[(entryPoint.Length + 1)..]).Append(Name).Select(static name => name.Split('@')[0]);
+}
 
 /// <summary>Runs the <c>traefik</c> of the PATH in a root directory that has the files of a sample's Traefik.</summary>
 internal sealed class RealTraefik : IAsyncDisposable

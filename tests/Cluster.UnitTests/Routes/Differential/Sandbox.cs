@@ -38,7 +38,8 @@ internal sealed class Sandbox(string directory)
         try
         {
             string dotnet = Path.GetFullPath("../../../dotnet", RuntimeEnvironment.GetRuntimeDirectory());
-            string[] namespaces = ["--map-root-user", "--net", "--pid", "--mount-proc", "--kill-child"];
+            string[] asRoot = Environment.IsPrivilegedProcess ? [] : ["--map-root-user"];
+string[] namespaces = [.. asRoot, "--net", "--pid", "--mount-proc", "--kill-child"];
             string[] program = [dotnet, typeof(Sandbox).Assembly.Location, ComparisonProgram.InsideOption];
             ProcessStartInfo start = new("unshare", [.. namespaces, "sh", "-ec", Setup, "sh", .. program, .. arguments])
             {

@@ -8,13 +8,13 @@ internal static class Tolerances
     /// <param name="lacksPlugin">Whether Traefik has dropped a router only because the test loads no plugins.</param>
     public static string? Find(Exchange exchange, bool lacksPlugin)
     {
-        (Probe probe, Outcome traefik, Outcome cluster, ReportedRouter? router) = exchange;
+        (Probe probe, Outcome traefik, Outcome cluster, _) = exchange;
         if (cluster.IsServed)
         {
             return null;
         }
 
-        if (router?.Service is "api@internal" or "dashboard@internal" or "ping@internal" or "prometheus@internal")
+        if (exchange.IsForTraefik)
         {
             return "dashboard";
         }
@@ -44,7 +44,9 @@ internal static class Tolerances
             "response content-type" when outcome.Server is null => null,
             "response x-content-type-options" when outcome.HasNoRoute => null,
             "request x-forwarded-server" or "request accept-encoding" or "request content-length" => null,
-            _ => value,
+            "response www-authenticate" => value?.Split(' ')[0],
+"response set-cookie" => value?.Split('=')[0],
+_ => value,
         };
     }
 }

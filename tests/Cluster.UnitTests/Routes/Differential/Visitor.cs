@@ -5,7 +5,11 @@ using System.Security.Cryptography.X509Certificates;
 namespace Cluster.UnitTests.Routes.Differential;
 
 /// <summary>A request, its outcome with each proxy, and the router of Traefik that took it.</summary>
-internal sealed record Exchange(Probe Probe, Outcome Traefik, Outcome Cluster, ReportedRouter? Router);
+internal sealed record Exchange(Probe Probe, Outcome Traefik, Outcome Cluster, ReportedRouter? Router)
+{
+    /// <summary>Whether Traefik routes the request to its own dashboard, API, ping or metrics.</summary>
+    public bool IsForTraefik { get; init; }
+}
 
 /// <summary>Sends each request to Traefik and to the proxy, from the same address.</summary>
 internal sealed class Visitor(Sample sample, RealTraefik traefik) : IDisposable
@@ -91,7 +95,10 @@ internal sealed class Visitor(Sample sample, RealTraefik traefik) : IDisposable
         bool isTcp =
             theirs.Server is not null && !theirs.Fields.ContainsKey(Outcome.RequestHeader + "x-forwarded-server");
         bool isLogged = theirs.Status > 0 && !isTcp;
-        return new(probe, theirs, ours, isLogged ? await traefik.FindRouterAsync(_requests) : null);
+        ReportedRouter? router = isLogged ? await traefik.FindRouterAsync(_requests) : null;
+bool isInternal = router?.Service is "api@internal" or "dashboard@internal" or "ping@internal" or "prometheus@internal";
+bool isOwnPort = theirs.Server?.Split(':')[0] == sample.Traefik.Name;
+return new(probe, theirs, ours, router) { IsForTraefik = isInternal || isOwnPort };
     }
 
     private async Task<Outcome> SendAsync(Probe probe, IPEndPoint proxy)

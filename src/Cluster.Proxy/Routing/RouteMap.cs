@@ -89,7 +89,7 @@ internal sealed class RouteMap
             bool isPlainRouter = spec is { Priority: > 0, Tls: RouteTls.Optional };
             if (guardedPlain is not null && (isPlainRouter || IsWider(spec, guardedPlain))) return null;
             if (isSecure || spec.Tls != RouteTls.Required)
-                return secure is null || IsAsNarrow(spec, secure.Spec) ? route : secure;
+                return secure is null || IsAsNarrow(spec, secure.Spec) || RedirectsFor(spec, secure.Spec) ? route : secure;
             secure ??= route;
         }
 
@@ -106,6 +106,10 @@ internal sealed class RouteMap
         bool guardsPart = secure.Condition.Length > 0 && secure.Condition != plain.Condition && secure.IsGuarded();
         return plain.Tls == RouteTls.Off && plain.Host == secure.Host && plain.Path == secure.Path && !guardsPart;
     }
+
+    /// <summary>Among Traefik's routers, the one that redirects to HTTPS decides whether browsers may remember that.</summary>
+    private static bool RedirectsFor(RouteSpec plain, RouteSpec secure) =>
+        secure.Priority > 0 && plain is { Priority: > 0, Tls: RouteTls.Off, Redirect: RouteSpec.ToHttps, RedirectFrom: "" };
 
     /// <summary>Compares two routes that match the same request.</summary>
     private static bool IsWider(RouteSpec route, RouteSpec other) =>

@@ -105,6 +105,9 @@ internal sealed class TraefikBackends(
             Port = TraefikService.ParsePort(backend.Service.Labels.Get(TraefikService.ExposeLabel)) ?? 0,
             Timeout = entry.ListOf("transport.respondingtimeouts.writetimeout").Append(limit ?? "").Min(ParseTimeout),
         };
+
+        // Without 'sticky.cookie', Traefik sets no cookie.
+        options = Without(options, ["loadbalancer.sticky"]);
         return TraefikRoutes.WithOptions(
             route,
             Without(options, transport is null ? [PassHost] : [PassHost, Transport]),

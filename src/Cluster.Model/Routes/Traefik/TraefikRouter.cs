@@ -142,8 +142,19 @@ internal sealed class TraefikRouter
             return $"{_router["service"]} is a part of Traefik itself";
         }
 
+        // Traefik drops such a router, and wider ones take its requests. If it was meant to protect, it is closed instead.
+        if (FindMissingProvider(OwnMiddlewares) is { } missing && Block(RouteTls.Off) is null)
+        {
+            return missing;
+        }
+
         return _rule.Unknown is { } part ? $"{part} is not supported" : null;
     }
+
+    private string? FindMissingProvider(string[] names) =>
+        names.FirstOrDefault(_traefik.LacksProviderOf) is { } name
+            ? $"it uses {name}, but service {_traefik.Name} has no provider {name.Split('@')[1]}"
+            : null;
 
     /// <summary>Returns the route for one port, without host and path.</summary>
     private RouteSpec? Serve(RouteTls tls, TraefikEntryPoint? entry)
@@ -209,6 +220,11 @@ internal sealed class TraefikRouter
             return ClusterError.Invalid($"the redirect of entry point {entry.Name} away from HTTPS is not supported");
         }
 
+        if (FindMissingProvider([.. entry.Middlewares, .. OwnMiddlewares, _router["service"] ?? ""]) is { } missing)
+        {
+            return ClusterError.Invalid(missing);
+        }
+
         Result<RouteSpec> route = WithGuards(
             basis,
             [.. IsExtended ? entry.Middlewares : entry.Middlewares.Except(OwnMiddlewares), .. OwnMiddlewares],
@@ -255,13 +271,6 @@ internal sealed class TraefikRouter
         if (_router.Values.Keys.FirstOrDefault(key => !IsKnown(key.ToLowerInvariant())) is { } unknown)
         {
             return ClusterError.Invalid($"{unknown} is not supported");
-        }
-
-        if (middlewares.Append(_router["service"] ?? "").FirstOrDefault(_traefik.LacksProviderOf) is { } name)
-        {
-            return ClusterError.Invalid(
-                $"it uses {name}, but service {_traefik.Name} has no provider {name.Split('@')[1]}"
-            );
         }
 
         if (basis.Tls == RouteTls.Required && FindTlsProblem() is { } problem)

@@ -84,7 +84,7 @@ internal sealed class Comparison(List<Exchange> exchanges, List<ReportedRouter> 
             .. from field in traefik.Fields.Keys.Union(cluster.Fields.Keys)
             let theirs = Tolerances.Compared(traefik, field)
             let ours = Tolerances.Compared(cluster, field)
-            where theirs != ours
+            where theirs != ours && !Tolerances.IsAddition(field, theirs, ours)
             select (field, $"{field} of {traefik.Status}: Traefik '{theirs}', proxy '{ours}'"),
         ];
     }
@@ -111,23 +111,29 @@ internal sealed class Comparison(List<Exchange> exchanges, List<ReportedRouter> 
             return Verdict.MoreOpen;
         }
 
-        // Without a router in the access log, it is a TCP router or one that Traefik has dropped.
-        IEnumerable<ReportedRouter> involved = exchange.Router is { } taken
-            ? [taken]
-            : routers.Where(router =>
-                router.Rule?.Contains(exchange.Probe.Url.Host, StringComparison.OrdinalIgnoreCase) == true
-            );
-        IEnumerable<string> subjects = involved.SelectMany(static router => router.GivenNames()).Select(static name => $"router {name}");
+        // The access log names neither TCP routers nor those that Traefik has dropped.
+        IEnumerable<ReportedRouter> involved = routers
+            .Where(router => exchange.Router is null || router.Status == "disabled")
+            .Where(router => router.Rule?.Contains(exchange.Probe.Url.Host, StringComparison.OrdinalIgnoreCase) == true)
+            .Append(exchange.Router)
+            .OfType<ReportedRouter>();
+        IEnumerable<string> subjects = involved
+            .SelectMany(static router => router.GivenNames())
+            .Select(static name => $"router {name}");
         if (exchange.Traefik.Server is { } server)
         {
             subjects = subjects.Append($"service {server.Split(':')[0]}");
         }
 
-        return subjects.Any(IsWarnedOf) ? Verdict.Differs : Verdict.DiffersSilently;
+        // Configuration that managers cannot read has routers whose names they do not know.
+        bool isOfUnreadFile =
+            exchange.Router?.Name.EndsWith("@file", StringComparison.Ordinal) == true
+            && IsWarnedOf("cluster.traefik.ignore=files");
+        return isOfUnreadFile || subjects.Any(IsWarnedOf) ? Verdict.Differs : Verdict.DiffersSilently;
     }
 
     /// <summary>A warning about one router of a service says nothing about the others.</summary>
-private bool IsWarnedOf(string subject) =>
+    private bool IsWarnedOf(string subject) =>
         warnings.Exists(warning =>
             Regex.IsMatch(warning, $@"{Regex.Escape(subject)}(?![\w-]|: router)", RegexOptions.IgnoreCase)
         );

@@ -12,9 +12,7 @@ internal static class ComparisonProgram
     {
         if (arguments is not [InsideOption, .. var directories])
         {
-            (int exitCode, string output) = await Sandbox.RunAsync(arguments.Select(Path.GetFullPath));
-            Console.Write(output);
-            return exitCode;
+            return await Sandbox.RunAsync(arguments.Select(Path.GetFullPath), Console.Out);
         }
 
         Sandbox sandbox = Sandbox.Open();

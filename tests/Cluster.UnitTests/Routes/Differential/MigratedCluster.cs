@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text;
 using Cluster.Control.Api;
 using Cluster.Control.Routes;
 using Cluster.Model;
@@ -88,13 +89,13 @@ internal sealed class MigratedCluster(Sample sample, Sandbox sandbox) : IAsyncDi
             .Select(static file => (file.Kind, file.Name));
         foreach (var (kind, name) in files.Except(stack.Secrets.Select(static file => (file.Kind, file.Name))))
         {
-            SecretSpec blank = new()
+            SecretSpec spec = new()
             {
                 Kind = kind,
                 Name = name,
-                Content = [.. "\n"u8],
+                Content = [.. Encoding.UTF8.GetBytes(Sample.ExternalContent(kind))],
             };
-            _scene.Change(t => SecretCommands.Create(t, blank, _scene.Ids));
+            _scene.Change(t => SecretCommands.Create(t, spec, _scene.Ids));
         }
     }
 

@@ -76,9 +76,15 @@ internal sealed class ProbePlan(Sample sample, List<ReportedRouter> routers, IEn
         return new(bytes);
     }
 
-    private static string[] SchemesOf(int port) => port switch { 80 => ["http"], 443 => ["https"], _ => ["http", "https"], };
+    private static string[] SchemesOf(int port) =>
+        port switch
+        {
+            80 => ["http"],
+            443 => ["https"],
+            _ => ["http", "https"],
+        };
 
-private static string ExampleOf(string pattern) =>
+    private static string ExampleOf(string pattern) =>
         Simplifications.Aggregate(pattern, static (text, step) => Regex.Replace(text, step.Pattern, step.Text));
 
     /// <summary>Returns examples for the arguments of each use of a matcher.</summary>
@@ -120,7 +126,8 @@ private static string ExampleOf(string pattern) =>
         where Uri.CheckHostName(host) is UriHostNameType.Dns or UriHostNameType.IPv4
         from port in ports.Union([80, 443]).Order()
         from scheme in SchemesOf(port)
-from path in paths select new Uri($"{scheme}://{host}:{port}/{path.TrimStart('/')}");
+        from path in paths
+        select new Uri($"{scheme}://{host}:{port}/{path.TrimStart('/')}");
 
     private static Probe Anonymous(Uri url) =>
         new(url, "anonymous")

@@ -11,12 +11,18 @@ namespace Cluster.UnitTests.Routes.Differential;
 /// <summary>A router as Traefik's API reports it. Names end with their provider, as in <c>web@swarm</c>.</summary>
 internal sealed record ReportedRouter(string Name, string? Rule, string? Service, string[]? Error)
 {
+    /// <summary>It is <c>disabled</c> if Traefik has dropped the router.</summary>
+    public string? Status { get; init; }
+
     public string[] EntryPoints { get; init; } = [];
 
     /// <summary>The names that the user may have given it: an entry point with options prefixes its own.</summary>
     public IEnumerable<string> GivenNames() =>
-        EntryPoints.Where(entryPoint => Name.StartsWith($"{entryPoint}-", StringComparison.Ordinal))
-            .Select(entryPoint => Name[(entryPoint.Length + 1)..]).Append(Name).Select(static name => name.Split('@')[0]);
+        EntryPoints
+            .Where(entryPoint => Name.StartsWith($"{entryPoint}-", StringComparison.Ordinal))
+            .Select(entryPoint => Name[(entryPoint.Length + 1)..])
+            .Append(Name)
+            .Select(static name => name.Split('@')[0]);
 }
 
 /// <summary>Runs the <c>traefik</c> of the PATH in a root directory that has the files of a sample's Traefik.</summary>
@@ -55,6 +61,7 @@ internal sealed class RealTraefik : IAsyncDisposable
     };
     private readonly StaticConfiguration _configuration;
     private readonly Process _process;
+    private volatile string? _panic;
 
     public RealTraefik(Sample sample, Sandbox sandbox)
     {
@@ -104,7 +111,7 @@ internal sealed class RealTraefik : IAsyncDisposable
         while (awaited.Count > 0)
         {
             JsonNode entry = await ReadLogAsync(
-                "Configuration received|Cannot start the provider|Error while building configuration"
+                "Configuration received|Skipping empty|Cannot start the provider|Error while building configuration"
             );
             awaited.Remove(
                 (string?)entry["providerName"] ?? throw new InvalidDataException($"Traefik: {entry.ToJsonString()}")
@@ -226,6 +233,11 @@ internal sealed class RealTraefik : IAsyncDisposable
             return;
         }
 
+        if (line.Contains("Stack: goroutine", StringComparison.Ordinal))
+        {
+            _panic = line;
+        }
+
         _log.Writer.TryWrite(line);
     }
 
@@ -249,7 +261,7 @@ internal sealed class RealTraefik : IAsyncDisposable
     private async Task ApplyMarkerAsync(string name)
     {
         Dictionary<string, object> middlewares = new() { [name] = new { compress = new { } } };
-        while (true)
+        while (_panic is null)
         {
             using HttpResponseMessage put = await _api.PutAsJsonAsync(
                 "/api/providers/rest",
@@ -263,5 +275,7 @@ internal sealed class RealTraefik : IAsyncDisposable
 
             await Task.Delay(TimeSpan.FromMilliseconds(20), _timeout.Token);
         }
+
+        throw new InvalidDataException($"Traefik has panicked: {_panic}");
     }
 }

@@ -56,6 +56,9 @@ internal sealed class Sample
             .Select(static match => match.Groups[1].Value)
             .Distinct();
 
+    /// <summary>A secret may be a file of users, and Traefik panics if that is empty.</summary>
+    public static string ExternalContent(SecretKind kind) => kind == SecretKind.Secret ? $"ann:{Hash}\n" : "\n";
+
     public static string LabelsOf(ServiceSpec service) =>
         string.Join(
             '\n',
@@ -136,7 +139,9 @@ internal sealed class Sample
             SecretSpec? file = Stacks[0]
                 .Secrets.FirstOrDefault(file => (file.Kind, file.Name) == (reference.Kind, reference.Name));
             string parent = reference.Kind == SecretKind.Secret ? "/run/secrets" : "/";
-            Files[Path.GetFullPath(reference.Target, parent)] = file is null ? "\n" : TextOf(file);
+            Files[Path.GetFullPath(reference.Target, parent)] = file is null
+                ? ExternalContent(reference.Kind)
+                : TextOf(file);
         }
     }
 }

@@ -32,14 +32,14 @@ internal sealed class Sandbox(string directory)
     public string RootFile => Path.Combine(directory, "root.pem");
 
     /// <summary>Runs <see cref="ComparisonProgram"/> in new namespaces, whose processes all end with it.</summary>
-    public static async Task<(int ExitCode, string Output)> RunAsync(IEnumerable<string> arguments)
+    public static async Task<int> RunAsync(IEnumerable<string> arguments, TextWriter output)
     {
         DirectoryInfo scratch = Directory.CreateTempSubdirectory("cluster-traefik-");
         try
         {
             string dotnet = Path.GetFullPath("../../../dotnet", RuntimeEnvironment.GetRuntimeDirectory());
             string[] asRoot = Environment.IsPrivilegedProcess ? [] : ["--map-root-user"];
-string[] namespaces = [.. asRoot, "--net", "--pid", "--mount-proc", "--kill-child"];
+            string[] namespaces = [.. asRoot, "--net", "--pid", "--mount-proc", "--kill-child"];
             string[] program = [dotnet, typeof(Sandbox).Assembly.Location, ComparisonProgram.InsideOption];
             ProcessStartInfo start = new("unshare", [.. namespaces, "sh", "-ec", Setup, "sh", .. program, .. arguments])
             {
@@ -52,9 +52,14 @@ string[] namespaces = [.. asRoot, "--net", "--pid", "--mount-proc", "--kill-chil
             start.Environment["DOTNET_EnableDiagnostics"] = "0";
             using Process process = Process.Start(start)!;
             Task<string> errors = process.StandardError.ReadToEndAsync();
-            string output = await process.StandardOutput.ReadToEndAsync();
+            while (await process.StandardOutput.ReadLineAsync() is { } line)
+            {
+                await output.WriteLineAsync(line);
+            }
+
+            await output.WriteAsync(await errors);
             await process.WaitForExitAsync();
-            return (process.ExitCode, output + await errors);
+            return process.ExitCode;
         }
         finally
         {

@@ -33,20 +33,37 @@ internal static class Tolerances
         return cluster.HasNoRoute || isClosed ? "refusal" : null;
     }
 
+    /// <summary>Whether the proxy only adds a header that does no harm.</summary>
+    public static bool IsAddition(string field, string? traefik, string? cluster) =>
+        field switch
+        {
+            "response vary" => string.Join(',', (cluster ?? "").Split(',').Except(["Origin"])) == (traefik ?? ""),
+            "response feature-policy" => traefik is null,
+            _ => false,
+        };
+
     /// <summary>Returns the part of a field that is compared, or null for none.</summary>
     public static string? Compared(Outcome outcome, string field)
     {
         string? value = outcome.Fields.GetValueOrDefault(field);
+        bool mayBeErrorPage = outcome is { Status: >= 400, Server: not null };
+        if (mayBeErrorPage && field.StartsWith(Outcome.RequestHeader, StringComparison.Ordinal))
+        {
+            return null;
+        }
+
         return field switch
         {
+            "response cache-control" when mayBeErrorPage => null,
+            "request x-forwarded-for" => value?.Split(',')[0],
+            "request x-traefik-router" or "response alt-svc" => null,
             "response date" or "response content-length" or "response transfer-encoding" or "response connection" =>
                 null,
-            "response content-type" when outcome.Server is null => null,
+            "response content-type" or "response vary" when outcome.Server is null => null,
             "response x-content-type-options" when outcome.HasNoRoute => null,
             "request x-forwarded-server" or "request accept-encoding" or "request content-length" => null,
-            "response www-authenticate" => value?.Split(' ')[0],
-"response set-cookie" => value?.Split('=')[0],
-_ => value,
+            "response set-cookie" => value?.Split('=')[0],
+            _ => value,
         };
     }
 }

@@ -20,8 +20,10 @@ public sealed class TraefikComparisonTests(ITestOutputHelper output)
             ? Directory.GetDirectories(Path.GetFullPath(more, Sources.Root))
             : [];
 
-        (int exitCode, string report) = await Sandbox.RunAsync(own.Concat(others).Order(StringComparer.Ordinal));
+        using StringWriter printed = new();
+        int exitCode = await Sandbox.RunAsync(own.Concat(others).Order(StringComparer.Ordinal), printed);
 
+        string report = printed.ToString();
         output.WriteLine(report);
         Assert.True(exitCode == 0, report);
         Assert.NotEmpty(own);

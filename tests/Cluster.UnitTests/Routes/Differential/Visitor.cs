@@ -96,9 +96,10 @@ internal sealed class Visitor(Sample sample, RealTraefik traefik) : IDisposable
             theirs.Server is not null && !theirs.Fields.ContainsKey(Outcome.RequestHeader + "x-forwarded-server");
         bool isLogged = theirs.Status > 0 && !isTcp;
         ReportedRouter? router = isLogged ? await traefik.FindRouterAsync(_requests) : null;
-bool isInternal = router?.Service is "api@internal" or "dashboard@internal" or "ping@internal" or "prometheus@internal";
-bool isOwnPort = theirs.Server?.Split(':')[0] == sample.Traefik.Name;
-return new(probe, theirs, ours, router) { IsForTraefik = isInternal || isOwnPort };
+        bool isInternal =
+            router?.Service is "api@internal" or "dashboard@internal" or "ping@internal" or "prometheus@internal";
+        bool isOwnPort = theirs.Server?.Split(':')[0] == sample.Traefik.Name;
+        return new(probe, theirs, ours, router) { IsForTraefik = isInternal || isOwnPort };
     }
 
     private async Task<Outcome> SendAsync(Probe probe, IPEndPoint proxy)

@@ -24,6 +24,9 @@ services:
       labels:
         - traefik.http.services.api.loadbalancer.server.port=3000
         - traefik.http.routers.prefix.rule=Host(`b.test`) && (PathPrefix(`/api`) || Path(`/health`))
+        - traefik.http.routers.dropped.rule=Host(`b.test`) && PathPrefix(`/old`)
+        - traefik.http.routers.dropped.middlewares=strip@docker
+        - traefik.http.middlewares.strip.stripprefix.prefixes=/old
         - traefik.http.routers.negated.rule=Host(`c.test`) && !PathPrefix(`/private`)
         - traefik.http.routers.tenants.rule=HostRegexp(`^[a-z]+\.tenants\.test$$`)
         - traefik.http.routers.numbered.rule=Host(`d.test`) && PathRegexp(`^/items/[0-9]+$$`)
@@ -41,6 +44,9 @@ services:
         - traefik.http.routers.admin.rule=PathPrefix(`/admin`)
         - traefik.http.routers.admin.priority=1000
         - traefik.http.routers.admin.middlewares=login
+        - traefik.http.routers.admin-tls.rule=Host(`a.test`) && PathPrefix(`/admin`)
+        - traefik.http.routers.admin-tls.tls=true
+        - traefik.http.routers.admin-tls.middlewares=login
         - traefik.http.middlewares.login.basicauth.users=ann:$$apr1$$abcdefgh$$h9FWgUz3n9YxylKLlR5SQ/
 
   vault:

@@ -17,7 +17,7 @@ services:
         - traefik.http.routers.all.entrypoints=http
         - traefik.http.routers.all.middlewares=secure@docker
         - traefik.http.middlewares.secure.redirectscheme.scheme=https
-        - traefik.http.middlewares.secure.redirectscheme.permanent=true
+        - traefik.http.services.shop.loadbalancer.sticky=true
         - traefik.http.routers.shop.rule=Host(`shop.test`, `www.shop.test`)
         - traefik.http.routers.shop.tls.certresolver=acme
         - traefik.http.routers.shop.middlewares=login@file

@@ -56,7 +56,8 @@ internal static class Tolerances
         {
             "response cache-control" when mayBeErrorPage => null,
             "request x-forwarded-for" => value?.Split(',')[0],
-            "request x-traefik-router" or "response alt-svc" => null,
+            "request x-traefik-router" or "response alt-svc" or "response x-retry-in" => null,
+            "response retry-after" when value is not null => "some seconds",
             "response date" or "response content-length" or "response transfer-encoding" or "response connection" =>
                 null,
             "response content-type" or "response vary" when outcome.Server is null => null,

@@ -113,8 +113,8 @@ internal sealed class StaticConfiguration
     /// <summary>Reads tables, scalars and arrays of scalars. Arrays of tables only name certificates, and are left out.</summary>
     private static List<(string, string)> FromToml(string text)
     {
-        const string Entry =
-            """^\s*(?:\[(?<table>[^\]]+)\]|(?<key>[\w.-]+)\s*=\s*(?:\[(?<list>[^\]]*)\]|"(?<value>(?:\\.|[^"])*)"|'(?<value>[^']*)'|(?<value>\S+)))""";
+        const string Value = """\[(?<list>[^\]]*)\]|"(?<value>(?:\\.|[^"])*)"|'(?<value>[^']*)'|(?<value>\S+)""";
+        const string Entry = $@"^\s*(?:\[(?<table>[^\]]+)\]|(?<key>[\w.-]+)\s*=\s*(?:{Value}))";
         List<(string, string)> settings = [];
         string table = "";
         foreach (

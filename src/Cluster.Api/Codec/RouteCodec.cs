@@ -12,7 +12,7 @@ public static class RouteCodec
 
     /// <summary>Encodes a route in effect. An older proxy returns 403 where it would skip a guard or serve the wrong thing.</summary>
     public static V1.Route ToServedProto(this RouteSpec model) =>
-        Encode(model, closesOlder: model.Condition.Length > 0 || !model.Middlewares.All(static one => one.IsOptional));
+        Encode(model, closesOlder: model is not { Condition: "", Servers: null } || !model.Middlewares.All(static one => one.IsOptional));
 
     private static V1.Route Encode(RouteSpec model, bool closesOlder) => new()
     {
@@ -45,6 +45,7 @@ public static class RouteCodec
         Middlewares = { model.Middlewares.Select(RouteMiddlewareCodec.ToProto) },
         CertificateDomains = { model.CertificateDomains },
         Condition = model.Condition,
+        Servers = model.Servers is { } servers ? new() { Hosts = { servers.Hosts }, SkipVerification = servers.SkipsVerification } : null,
     };
 
     public static RouteSpec ToModel(this V1.Route proto) => new()
@@ -77,6 +78,7 @@ public static class RouteCodec
         Middlewares = FieldReader.List(proto.Middlewares, "middlewares", RouteMiddlewareCodec.ToModel),
         CertificateDomains = FieldReader.Texts(proto.CertificateDomains),
         Condition = proto.Condition,
+        Servers = proto.Servers is { } servers ? new(FieldReader.Texts(servers.Hosts), servers.SkipVerification) : null,
     };
 
     public static V1.RoutesOfService ToProto(this ServiceRoutes model) => Encode(model, OlderProxies.RoutesFor(model.Routes));

@@ -45,7 +45,7 @@ internal static class RouteLogFormat
             string.Create(CultureInfo.InvariantCulture, $"{entry.Bytes}B"),
             string.Create(CultureInfo.InvariantCulture, $"{MillisecondsOf(entry):0.0}ms"),
             entry.Service,
-            HumanText.ShortId(entry.TaskId),
+            entry.TaskId.All(char.IsAsciiLetterOrDigit) ? HumanText.ShortId(entry.TaskId) : entry.TaskId,
         ];
         string line = $"{string.Join(' ', fields.Select(Word))} {Quote(entry.UserAgent)}";
         return Visible.Value(entry.Reason.Length > 0 ? $"{line} reason={Quote(entry.Reason)}" : line);

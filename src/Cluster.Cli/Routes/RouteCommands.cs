@@ -55,6 +55,7 @@ internal abstract class RouteQueryCommand : CliCommand
             ["Port"] = route.Port,
             ["Answer"] = route.IsClosed ? "closed (403)"
                 : route is { Redirect.Length: > 0, RedirectFrom: "" } ? $"redirect to {route.Redirect}"
+                : route.Servers is { } servers ? $"{string.Join(", ", servers.Hosts)}, port {route.Port}"
                 : $"{listed.HealthyTasks}/{listed.Tasks} tasks, port {route.Port}",
             ["DNS"] = dns,
             ["Certificate"] = !route.EndsTls ? "" : notAfter.IsNone

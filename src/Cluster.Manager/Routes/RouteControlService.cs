@@ -78,7 +78,8 @@ internal sealed class RouteControlService(
             + "store it with 'cluster secret create', outside stacks",
     };
 
-    private static IEnumerable<V1.ListedRoute> Describe(StoreSnapshot view, RouteTable table, Dictionary<string, SitePlan> sites, ServiceRoutes service)
+    private static IEnumerable<V1.ListedRoute> Describe(
+        StoreSnapshot view, RouteTable table, Dictionary<string, SitePlan> sites, ServiceRoutes service)
     {
         TaskRecord[] tasks =
             [.. view.TasksOfService(service.Id).Where(static task => task.DesiredState == TaskState.Running)];

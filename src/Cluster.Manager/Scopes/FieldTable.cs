@@ -59,7 +59,7 @@ internal static class FieldTable
                 "host path match tcp_port port tls scheme strip prefix redirect redirect_from permanent "
                     + "request_headers response_headers timeout_ticks max_body_bytes users allow deny sticky_cookie "
                     + "certificate key proxy_protocol certificate_domains middlewares closed closed_only_for_older",
-                denied: "priority condition"
+                denied: "priority condition servers"
             ),
             ["RouteMiddleware"] = new(
                 "redirect compression cors maintenance error_page rate_limit concurrency_limit forward_auth caching",

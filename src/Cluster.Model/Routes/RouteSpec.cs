@@ -93,6 +93,9 @@ public sealed record RouteSpec
     /// <summary>A Traefik rule that a request must match besides host and path. Empty for most routes, and for all of specs.</summary>
     public string Condition { get; init; } = "";
 
+    /// <summary>Null if the service's tasks take the requests, as for all routes of specs.</summary>
+    public ExternalServers? Servers { get; init; }
+
     /// <summary>Whether a connection to a task begins with the client's address, in the PROXY protocol.</summary>
     public bool SendsProxyHeader { get; init; }
 

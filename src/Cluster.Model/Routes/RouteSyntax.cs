@@ -77,6 +77,8 @@ public static class RouteSyntax
         if (route.Key.Length > 0) yield return ("key", route.Key);
         if (route.SendsProxyHeader) yield return ("proxy-protocol", null);
         foreach (string domain in route.CertificateDomains) yield return ("cert-domain", domain);
+        foreach (string server in route.Servers?.Hosts ?? []) yield return ("server", server);
+        if (route.Servers is { SkipsVerification: true }) yield return ("server-unverified", null);
         if (route.Condition.Length > 0) yield return ("if", route.Condition);
         foreach ((string, string?) option in MiddlewareSyntax.Write(route.Middlewares)) yield return option;
     }

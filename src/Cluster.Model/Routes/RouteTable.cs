@@ -16,7 +16,8 @@ public sealed record ServiceRoutes(ServiceId Id, string Name, ValueList<RouteSpe
     public ProxyAssignment? Proxy { get; init; }
 
     /// <summary>The ports of the tasks that the proxies connect to.</summary>
-    public IEnumerable<int> Ports => Routes.Where(RouteProtection.ReachesTasks).Select(static route => route.Port).Union(UpstreamPorts);
+    public IEnumerable<int> Ports =>
+        Routes.Where(static route => route.ReachesTasks() && route.Servers is null).Select(static route => route.Port).Union(UpstreamPorts);
 }
 
 /// <summary>
@@ -52,7 +53,8 @@ public sealed record RouteTable(ValueList<ServiceRoutes> Services, ValueList<Rou
         return route with
         {
             Users = Hide(route.Users),
-            Middlewares = [.. route.Middlewares.Select(step => step is Middlewares.BasicAuth login ? login with { Users = Hide(login.Users) } : step)],
+            Middlewares =
+                [.. route.Middlewares.Select(step => step is Middlewares.BasicAuth login ? login with { Users = Hide(login.Users) } : step)],
         };
 
         ValueList<string> Hide(ValueList<string> users) => [.. users.Select(user => SecretUsers.Contains(user) ? "***:***" : user)];

@@ -28,9 +28,9 @@ public static class RouteValidator
         {
             RouteSpec route = spec.Routes[i];
             if (Validate(route) is { } error) return error;
-            if (route.Priority != 0 || route.IsClosed || route.Condition.Length > 0)
+            if (route.Priority != 0 || route.IsClosed || route.Condition.Length > 0 || route.Servers is not null)
             {
-                return Refuse(route, "priority and closed are set by the cluster alone, and so is condition. "
+                return Refuse(route, "priority and closed are set by the cluster alone, and so are condition and servers. "
                     + "If the route has options that your 'cluster' program does not know, upgrade that program");
             }
 

@@ -16,7 +16,8 @@ public static class ProbeStatus
     private const int MaxStatus = 999;
 
     /// <summary>Whether test requests can follow the route.</summary>
-    public static bool CanFollow(RouteSpec route) => !route.IsStream && route.ReachesTasks();
+    public static bool CanFollow(RouteSpec route) =>
+        route is { IsStream: false, Servers: null } && route.ReachesTasks();
 
     public static bool IsSuccess(int status) => status is >= 100 and < 400;
 

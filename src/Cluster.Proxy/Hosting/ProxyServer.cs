@@ -96,7 +96,7 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
     public async ValueTask DisposeAsync()
     {
         await Task.WhenAll([.. _closing, .. _servers.Values.Select(CloseAsync)]);
-        foreach (TaskPool pool in _pools.Values) pool.Update(new Dictionary<string, string>());
+        foreach (TaskPool pool in _pools.Values) pool.Clear();
         _steps.Dispose();
         await _accessLog.DisposeAsync();
     }
@@ -118,11 +118,12 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
             pool.ServiceId = target.Service.ServiceId;
             pool.Waiting.Update(service.Wakes ? RequestWaits : null, target.Tasks.Count > 0);
             pool.Update(target.Tasks, target.Canaries, target.CanaryShare);
+            pool.UpdateExternal(service.Routes);
             routes.AddRange(
-                service.Routes.Select(spec => known.GetValueOrDefault((pool, spec)) ?? new LiveRoute(spec, pool, _steps)));
+                service.Routes.Select(spec => known.GetValueOrDefault((pool.For(spec), spec)) ?? new LiveRoute(spec, pool.For(spec), _steps)));
         }
 
-        foreach (TaskPool gone in _pools.Values.Except(pools.Values)) gone.Update(new Dictionary<string, string>());
+        foreach (TaskPool gone in _pools.Values.Except(pools.Values)) gone.Clear();
         _pools = pools;
         return routes.SequenceEqual(_map.Routes) ? _map : new RouteMap(routes);
     }

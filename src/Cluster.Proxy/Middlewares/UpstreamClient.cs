@@ -29,9 +29,6 @@ internal sealed class UpstreamClient : IDisposable
         "Upgrade"
     );
 
-    /// <summary>A connection that is always in use would never notice a changed DNS record.</summary>
-    private static readonly TimeSpan ExternalConnectionTime = TimeSpan.FromMinutes(1);
-
     private readonly HttpMessageInvoker _external;
     private volatile IReadOnlyDictionary<string, TaskPool> _services = new Dictionary<string, TaskPool>();
     private volatile V1.ProxySecrets _files = new();
@@ -39,7 +36,7 @@ internal sealed class UpstreamClient : IDisposable
     public UpstreamClient()
     {
         SocketsHttpHandler handler = OutgoingHandler.Create();
-        handler.PooledConnectionLifetime = ExternalConnectionTime;
+        ExternalConnection.Limit(handler);
         _external = new(new OutgoingRequestCheck(handler));
     }
 

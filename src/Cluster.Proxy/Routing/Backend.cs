@@ -26,18 +26,19 @@ internal sealed class Backend
     private int _references = 1;
     private long _failedAt;
 
-    public Backend(string id, IPAddress address, TimeProvider time)
+    public Backend(string id, string host, TimeProvider time)
     {
-        (Id, Address, _time, Host) = (id, address, time, address.ToString());
+        (Id, _time, Host) = (id, time, host);
         Cookie = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(id)), 0, 8);
         _clients = [.. Enum.GetValues<RequestKind>().Select(kind => new Lazy<HttpMessageInvoker>(() => CreateClient(kind)))];
     }
 
     public string Id { get; }
 
-    public IPAddress Address { get; }
+    /// <summary>Null for a task.</summary>
+    public ExternalServers? External { get; init; }
 
-    /// <summary>The address as text.</summary>
+    /// <summary>A task's address, or the host of an external server.</summary>
     public string Host { get; }
 
     /// <summary>The value of the sticky cookie, which is the same on all nodes.</summary>
@@ -79,7 +80,8 @@ internal sealed class Backend
     /// <exception cref="SocketException">Nothing was sent.</exception>
     public async Task<Socket> ConnectAsync(int port, bool isSmall, CancellationToken ct)
     {
-        Socket socket = new(Address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        IPAddress address = IPAddress.Parse(Host);
+        Socket socket = new(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         using CancellationTokenSource timeout = new(ConnectTimeout, _time);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, ct);
         try
@@ -88,7 +90,7 @@ internal sealed class Backend
             socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, isSmall ? 1 : 15);
             socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, isSmall ? 1 : 3);
             if (isSmall) socket.SetRawSocketOption(TcpLevel, UserTimeout, BitConverter.GetBytes(3000));
-            await socket.ConnectAsync(Address, port, either.Token);
+            await socket.ConnectAsync(address, port, either.Token);
             _failedAt = 0;
             return socket;
         }
@@ -102,11 +104,26 @@ internal sealed class Backend
         }
     }
 
+    private async Task<Stream> ConnectExternalAsync(SocketsHttpConnectionContext context, ExternalServers servers, CancellationToken ct)
+    {
+        try
+        {
+            return await ExternalConnection.OpenAsync(context, servers.SkipsVerification, _time, ct);
+        }
+        catch (Exception) when (!ct.IsCancellationRequested)
+        {
+            _failedAt = _time.GetTimestamp();
+            throw;
+        }
+    }
+
     private HttpMessageInvoker CreateClient(RequestKind kind)
     {
         SocketsHttpHandler handler = OutgoingHandler.Create();
-        handler.ConnectCallback = async (context, ct) =>
-            new NetworkStream(await ConnectAsync(context.DnsEndPoint.Port, kind == RequestKind.Small, ct), ownsSocket: true);
+        if (External is not null) ExternalConnection.Limit(handler);
+        handler.ConnectCallback = async (context, ct) => External is { } servers
+            ? await ConnectExternalAsync(context, servers, ct)
+            : new NetworkStream(await ConnectAsync(context.DnsEndPoint.Port, kind == RequestKind.Small, ct), ownsSocket: true);
 
         // The managers vouch for the address, and no certificate names it.
         handler.SslOptions.RemoteCertificateValidationCallback = static (_, _, _, _) => true;

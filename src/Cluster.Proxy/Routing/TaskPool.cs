@@ -12,7 +12,11 @@ internal sealed class TaskPool(string service, TimeProvider time)
     /// <summary>Null unless the service has both canaries and other tasks.</summary>
     private volatile CanarySplit? _split;
 
-    public Counters Counters { get; } = new();
+    private Dictionary<ExternalServers, TaskPool> _external = [];
+
+    public Counters Counters { get; private init; } = new();
+
+    private ExternalServers? Servers { get; init; }
 
     public string Service => service;
 
@@ -50,10 +54,10 @@ internal sealed class TaskPool(string service, TimeProvider time)
     {
         Backend[] before = _tasks;
         Dictionary<(string, string),
-            Backend> known = before.ToDictionary(static task => (task.Id, task.Address.ToString()));
+            Backend> known = before.ToDictionary(static task => (task.Id, task.Host));
         Backend[] after = [.. addresses.OrderBy(static task => task.Key, StringComparer.Ordinal)
             .Select(task => known.GetValueOrDefault((task.Key, task.Value))
-                ?? new Backend(task.Key, IPAddress.Parse(task.Value), time))];
+                ?? new Backend(task.Key, task.Value, time) { External = Servers })];
 
         // The split comes first, so that a new canary never gets an equal share.
         _split = CanarySplit.Of(after, canaries ?? [], canaryShare);
@@ -63,6 +67,31 @@ internal sealed class TaskPool(string service, TimeProvider time)
             Generation++;
             gone.Release();
         }
+    }
+
+    /// <summary>Keeps a pool for each group of external servers in the service's routes. Their requests count as the service's.</summary>
+    public void UpdateExternal(IEnumerable<RouteSpec> routes)
+    {
+        Dictionary<ExternalServers, TaskPool> before = _external;
+        _external = [];
+        foreach (ExternalServers servers in routes.Select(static route => route.Servers).OfType<ExternalServers>().Distinct())
+        {
+            TaskPool pool = before.GetValueOrDefault(servers) ?? new(service, time) { Counters = Counters, Servers = servers };
+            pool.ServiceId = ServiceId;
+            pool.Update(servers.Hosts.ToDictionary(static host => host));
+            _external[servers] = pool;
+        }
+
+        foreach (TaskPool gone in before.Values.Except(_external.Values)) gone.Clear();
+    }
+
+    /// <summary>Returns the pool that takes the requests of one of the service's routes.</summary>
+    public TaskPool For(RouteSpec route) => route.Servers is { } servers ? _external[servers] : this;
+
+    public void Clear()
+    {
+        Update(new Dictionary<string, string>());
+        UpdateExternal([]);
     }
 
     /// <summary>Returns a task, which the caller must release; null if there is none.</summary>

@@ -61,7 +61,7 @@ public sealed class BalancerTests(RouteLabFixture fixture, ITestOutputHelper out
         await ClusterAsync("service scale auth=1");
         await EveryNodeRespondsAsync(lab, Served, ct);
         await ClusterAsync("service rm --wait auth");
-        await EveryNodeRespondsAsync(lab, Closed, ct);
+        await EveryNodeRespondsAsync(lab, "403 Forbidden", ct);
 
         await ClusterAsync("service rm --wait balanced");
         await ClusterAsync("route config --proxy-protocol-from off --health-port off");

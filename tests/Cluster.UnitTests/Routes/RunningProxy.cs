@@ -59,6 +59,9 @@ public abstract class RunningProxy : IAsyncLifetime
     /// <summary>Whether the service of the next routes scales to zero.</summary>
     protected bool Wakes { get; set; }
 
+    /// <summary>The servers that take the place of tasks in the next routes.</summary>
+    protected ExternalServers? Servers { get; set; }
+
     /// <summary>The dashboard's host in the next routes, or empty.</summary>
     protected string DashboardHost { get; set; } = "";
 
@@ -119,7 +122,8 @@ public abstract class RunningProxy : IAsyncLifetime
 
     protected async Task<V1.ProxyStatus> RouteAsync(int[] tasks, IEnumerable<RouteSpec> routes)
     {
-        RouteSpec[] specs = [.. routes.Select(route => route.Port > 0 ? route : route with { Port = TaskPort })];
+        RouteSpec[] specs = [.. routes.Select(route => route.Port > 0 ? route : route with { Port = TaskPort })
+                .Select(route => route with { Servers = Servers })];
         V1.ProxySecrets secrets =
             new() { Contents = { [SiteFile.Challenge] = ByteString.CopyFromUtf8("a.org token.account") } };
         secrets.Contents[SiteFile.NameOfChallenge("b.org")] = ByteString.CopyFromUtf8("b.org second.account");

@@ -154,7 +154,7 @@ public sealed class TraefikFilesTests
     [InlineData("service: own", "{url: 'http://plain:81'}", "plain")]
     [InlineData("service: own", "{url: 'http://plain'}, {url: 'http://site'}", "403")]
     [InlineData("service: own", "{url: 'http://inner'}", "403")]
-    [InlineData("service: own", "{url: 'http://nas.test'}", "403")]
+    [InlineData("service: own", "{url: 'http://nas.test'}", "door")]
     public void Routers_of_files_take_their_requests(string options, string servers, string expected)
     {
         string text = $$"""

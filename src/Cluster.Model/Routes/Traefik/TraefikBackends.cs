@@ -6,7 +6,11 @@ namespace Cluster.Model.Routes.Traefik;
 /// <summary>The tasks behind a Traefik service.</summary>
 /// <param name="Service">Has the tasks.</param>
 /// <param name="Options">The Traefik service, with a port and a scheme in place of a URL.</param>
-internal sealed record TraefikBackend(ServiceSpec Service, TraefikObject Options);
+internal sealed record TraefikBackend(ServiceSpec Service, TraefikObject Options)
+{
+    /// <summary>The servers outside the cluster that take the place of tasks, if any.</summary>
+    public ValueList<string> ExternalHosts { get; init; } = [];
+}
 
 /// <summary>Resolves the HTTP services of one Traefik for the extended translation, wherever they are defined.</summary>
 /// <param name="traefik">Its networks decide what the host of a URL means.</param>
@@ -22,12 +26,11 @@ internal sealed class TraefikBackends(
     private const string Scheme = "loadbalancer.server.scheme";
     private const string PassHost = "loadbalancer.passhostheader";
     private const string Transport = "loadbalancer.serverstransport";
+    private const string SkipVerify = "insecureskipverify";
     private const string ResponseTimeout = "forwardingtimeouts.responseheadertimeout";
 
     /// <summary>Traefik waits without limit. This still frees the connections of peers that have vanished.</summary>
     private static readonly TimeSpan LongestWait = TimeSpan.FromDays(1);
-
-    private static readonly string[] UrlKeys = ["loadbalancer.server.url", "loadbalancer.servers[0].url"];
 
     private readonly ILookup<string, TraefikSource> _byName = sources
         .Where(static source => source is { Unserved: null, Problem: null })
@@ -68,6 +71,11 @@ internal sealed class TraefikBackends(
 
         string scheme = route.Scheme == RouteScheme.Https ? "https" : "http";
         string port = route.Port > 0 ? $":{route.Port}" : "";
+        if (route.Servers is { } servers)
+        {
+            return new() { Address = $"{scheme}://{servers.Hosts[0]}{port}" };
+        }
+
         return new()
         {
             Address = $"{scheme}://{backend.Service.Name}{port}",
@@ -88,20 +96,18 @@ internal sealed class TraefikBackends(
             .FileProvider["http.serverstransports"]
             .GetValueOrDefault(options[Transport] ?? "");
         foreach (
-            string key in transport?.Values.Keys.Except(
-                [ResponseTimeout, "insecureskipverify"],
-                StringComparer.OrdinalIgnoreCase
-            ) ?? []
+            string key in transport?.Values.Keys.Except([ResponseTimeout, SkipVerify], StringComparer.OrdinalIgnoreCase)
+                ?? []
         )
         {
             notes.Add($"{key} of serversTransport {transport!.Name} has no effect");
         }
 
-        string? limit = transport is null
-            ? traefik.Arguments?["serverstransport." + ResponseTimeout]
-            : transport[ResponseTimeout];
+        string? limit = SettingOf(transport, ResponseTimeout);
+        bool skipsVerification = TraefikLabels.IsTrue(SettingOf(transport, SkipVerify));
         route = route with
         {
+            Servers = backend.ExternalHosts.IsEmpty ? null : new(backend.ExternalHosts, skipsVerification),
             Port = TraefikService.ParsePort(backend.Service.Labels.Get(TraefikService.ExposeLabel)) ?? 0,
             Timeout = entry.ListOf("transport.respondingtimeouts.writetimeout").Append(limit ?? "").Min(ParseTimeout),
         };
@@ -134,6 +140,24 @@ internal sealed class TraefikBackends(
         return copy;
     }
 
+    private static bool IsServerKey(string key) =>
+        key.Split('.', '[') is [_, var part, ..] && part.ToLowerInvariant() is "server" or "servers";
+
+    private static bool IsUrlKey(string key) =>
+        IsServerKey(key) && key.EndsWith(".url", StringComparison.OrdinalIgnoreCase);
+
+    private static Uri? ParseUrl(string? text) =>
+        Uri.TryCreate(text, UriKind.Absolute, out Uri? url) && url.Scheme is "http" or "https" or "h2c" ? url : null;
+
+    /// <summary>A name without a dot means a service, and a loopback address meant Traefik's own container.</summary>
+    private static bool IsExternal(Uri url) =>
+        HostOf(url).AsSpan().ContainsAny('.', ':') && url is { IsLoopback: false, Host: not ("0.0.0.0" or "[::]") };
+
+    private static string HostOf(Uri url) => url.Host.Split('.') is ["tasks", var name] ? name : url.Host;
+
+    private string? SettingOf(TraefikObject? transport, string key) =>
+        transport is null ? traefik.Arguments?["serverstransport." + key] : transport[key];
+
     private Result<TraefikBackend> Find(string name)
     {
         string local = TraefikLabels.LocalName(name);
@@ -150,38 +174,33 @@ internal sealed class TraefikBackends(
 
     private Result<TraefikBackend> Resolve(TraefikObject service, TraefikSource source)
     {
-        string? address = UrlKeys.Select(key => service[key]).FirstOrDefault(static url => url is not null);
-        if (address is null && !source.IsOfFiles)
+        string[] urlKeys = [.. service.Values.Keys.Where(IsUrlKey)];
+        if (urlKeys.Length == 0 && !source.IsOfFiles)
         {
             return new TraefikBackend(source.Service, service);
         }
 
-        TraefikObject options = Without(service, UrlKeys);
-        bool hasMore = options.Values.Keys.Any(static key =>
-            key.Split('.', '[') is [_, var part, ..] && part.ToLowerInvariant() is "server" or "servers"
-        );
-        if (
-            hasMore
-            || !Uri.TryCreate(address, UriKind.Absolute, out Uri? url)
-            || url.Scheme is not ("http" or "https" or "h2c")
-        )
+        TraefikObject options = Without(service, urlKeys);
+        Uri[] urls = [.. urlKeys.Select(key => ParseUrl(service[key])).OfType<Uri>()];
+        bool hasOnlyUrls = urls.Length == service.Values.Keys.Count(IsServerKey);
+        if (!hasOnlyUrls || urls.DistinctBy(static url => (url.Scheme, url.Port)).Count() != 1)
         {
             return ClusterError.Invalid(
-                $"Traefik service {service.Name} is supported only as a loadBalancer with one server URL"
+                $"Traefik service {service.Name} is supported only as a loadBalancer with server URLs of one scheme and port"
             );
         }
 
-        string host = url.Host.Split('.') is ["tasks", var name] ? name : url.Host;
-        if (services.Where(other => IsNamed(other, host)).ToArray() is not [var target])
+        options.Values[Port] = $"{(urls[0].Port > 0 ? urls[0].Port : RouteSpec.HttpPort)}";
+        options.Values[Scheme] = urls[0].Scheme;
+        ValueList<string> hosts = [.. urls.Select(HostOf).Distinct(StringComparer.Ordinal)];
+        return services.Where(other => hosts.Any(host => IsNamed(other, host))).ToArray() switch
         {
-            return ClusterError.Invalid(
-                $"{host} of Traefik service {service.Name} does not name one service on Traefik's networks"
-            );
-        }
-
-        options.Values[Port] = $"{(url.Port > 0 ? url.Port : RouteSpec.HttpPort)}";
-        options.Values[Scheme] = url.Scheme;
-        return new TraefikBackend(target, options);
+            [] when urls.All(IsExternal) => new TraefikBackend(source.Service, options) { ExternalHosts = hosts },
+            [var target] when hosts.Count == 1 => new TraefikBackend(target, options),
+            _ => ClusterError.Invalid(
+                $"{string.Join(", ", hosts)} of Traefik service {service.Name} does not name one service on Traefik's networks"
+            ),
+        };
     }
 
     private bool IsNamed(ServiceSpec service, string host) =>

@@ -53,7 +53,8 @@ internal abstract class RouteQueryCommand : CliCommand
                 _ => "tls",
             },
             ["Port"] = route.Port,
-            ["Answer"] = route.IsClosed ? "closed (403)"
+            ["Answer"] = route.IsClosed || route.LacksAuthService() ? "closed (403)"
+                : route.Middlewares.Any(static step => step is Model.Routes.Middlewares.Maintenance) ? "maintenance (503)"
                 : route is { Redirect.Length: > 0, RedirectFrom: "" } ? $"redirect to {route.Redirect}"
                 : route.Servers is { } servers ? $"{string.Join(", ", servers.Hosts)}, port {route.Port}"
                 : $"{listed.HealthyTasks}/{listed.Tasks} tasks, port {route.Port}",

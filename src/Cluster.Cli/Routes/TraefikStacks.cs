@@ -63,13 +63,14 @@ internal static class TraefikStacks
 
     /// <summary>
     /// Warns of the labels of these services that are not understood, and with a Traefik among them, of those of all
-    /// services. It says nothing while labels are not read.
+    /// services. It also warns of middlewares that name a missing service.
     /// </summary>
     public static async Task WarnAsync(
         DaemonConnection daemon, CliContext context, IReadOnlyList<ServiceSpec> services, CancellationToken ct)
     {
-        if (!services.Any(static service => RouteTable.DependsOn(service with { Routes = [] }, readsLabels: true))
-            || await TryListAsync(daemon, ct) is not { } all) return;
+        bool hasLabels = services.Any(static service => RouteTable.DependsOn(service with { Routes = [] }, readsLabels: true));
+        bool hasSteps = services.SelectMany(static service => service.Routes).Any(static route => !route.Middlewares.IsEmpty);
+        if (!(hasLabels || hasSteps) || await TryListAsync(daemon, ct) is not { } all) return;
         bool hasTraefik = services.Any(ConfiguresRoutes);
         foreach (Api.V1.RouteRemark note in all.Notes.Where(
             note => hasTraefik || services.Any(service => service.Name == note.Service)))

@@ -19,6 +19,10 @@ public static class RouteProtection
         || route.Redirect.Length > 0
         || route.Middlewares.Any(static middleware => middleware is Redirect);
 
+    /// <summary>Whether a route of the cluster's table is closed because its forward auth names no service.</summary>
+    public static bool LacksAuthService(this RouteSpec route) =>
+        route.Middlewares.Any(static step => step is ForwardAuth { Upstream.IsMissing: true });
+
     /// <summary>Whether the route forwards any request to a task.</summary>
     public static bool ReachesTasks(this RouteSpec route)
     {

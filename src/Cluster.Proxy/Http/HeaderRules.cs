@@ -9,6 +9,14 @@ internal sealed class HeaderRules(IEnumerable<string> lines)
     public (string Name, string Value)[] Items { get; } =
     [.. lines.Select(static line => line.Split(':', 2)).Select(static parts => (parts[0], parts[1].Trim()))];
 
+    public static void AddVary(IHeaderDictionary response, string name)
+    {
+        if (!response.GetCommaSeparatedValues("Vary").Contains(name, StringComparer.OrdinalIgnoreCase))
+        {
+            response.Append("Vary", name);
+        }
+    }
+
     public void ApplyTo(IHeaderDictionary headers)
     {
         foreach ((string name, string value) in Items)

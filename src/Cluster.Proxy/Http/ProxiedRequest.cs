@@ -73,14 +73,14 @@ internal sealed class ProxiedRequest(HttpContext http, IHttpForwarder forwarder,
     public bool GetsErrorPage => !ErrorPages.IsEmpty && ErrorPages.Any(page => page.Covers(http.Response.StatusCode));
 
     /// <summary>Sets the status and the route's headers of a response that no task has made, and counts it.</summary>
-    public void BeginResponse(int status, string reason)
+    public void BeginResponse(int status, string reason, bool isCounted = true)
     {
         Reason = reason;
         http.Response.StatusCode = status;
-        if (Route is { } route)
+        Route?.ResponseHeaders.ApplyTo(http.Response.Headers);
+        if (isCounted)
         {
-            route.Tasks.Counters.Response(status, time.GetElapsedTime(Began));
-            route.ResponseHeaders.ApplyTo(http.Response.Headers);
+            Route?.Tasks.Counters.Response(status, time.GetElapsedTime(Began));
         }
     }
 

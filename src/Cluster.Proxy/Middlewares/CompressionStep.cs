@@ -44,6 +44,12 @@ internal sealed class CompressionStep(Compression options, RequestStep next)
             return next(request);
         }
 
+        // A CDN would otherwise give an uncompressed response to all clients. Routers respond as Traefik does.
+        if (request.Route!.Spec.Priority == 0)
+        {
+            request.OnResponse(static headers => HeaderRules.AddVary(headers, "Accept-Encoding"));
+        }
+
         return new ResponseCompressionMiddleware(_ => next(request), this).Invoke(request.Http);
     }
 
@@ -58,19 +64,18 @@ internal sealed class CompressionStep(Compression options, RequestStep next)
         bool isForbidden = response
             .Headers.CacheControl.ToString()
             .Contains("no-transform", StringComparison.OrdinalIgnoreCase);
-        return !isForbidden && base.ShouldCompressResponse(context);
-    }
-
-    public override ICompressionProvider? GetCompressionProvider(HttpContext context)
-    {
-        if (base.GetCompressionProvider(context) is not { } provider)
+        if (isForbidden || !base.ShouldCompressResponse(context))
         {
-            return null;
+            return false;
         }
 
         // A client must not resume this download with a range of the uncompressed bytes.
-        context.Response.Headers.AcceptRanges = default;
-        return provider;
+        if (GetCompressionProvider(context) is not null)
+        {
+            response.Headers.AcceptRanges = default;
+        }
+
+        return true;
     }
 
     private static IOptions<ResponseCompressionOptions> OptionsOf(Compression route)

@@ -72,11 +72,7 @@ internal sealed class CorsStep(Cors options, RequestStep next)
             headers.AccessControlAllowOrigin = origin;
         }
 
-        if (!headers.GetCommaSeparatedValues("Vary").Contains("Origin", StringComparer.OrdinalIgnoreCase))
-        {
-            headers.Append("Vary", "Origin");
-        }
-
+        HeaderRules.AddVary(headers, "Origin");
         if (options.AllowsCredentials)
         {
             headers.AccessControlAllowCredentials = "true";

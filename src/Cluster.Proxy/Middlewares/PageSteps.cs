@@ -51,7 +51,8 @@ internal sealed class PageSteps(Upstream source, UpstreamClient client)
                 return next(request);
             }
 
-            request.BeginResponse(StatusCodes.Status503ServiceUnavailable, "maintenance");
+            // A planned outage must neither alert nor scale the service.
+            request.BeginResponse(StatusCodes.Status503ServiceUnavailable, "maintenance", isCounted: false);
             request.Http.Response.Headers.CacheControl = "no-store";
             return source.Address.Length == 0
                 ? request.WriteStatusAsync("the site is down for maintenance")
@@ -69,6 +70,7 @@ internal sealed class PageSteps(Upstream source, UpstreamClient client)
             return "text/html; charset=utf-16";
         }
 
+        page = page.TrimStart(Encoding.UTF8.Preamble);
         if (page[Ascii.TrimStart(page)].StartsWith((byte)'{'))
         {
             return "application/json";

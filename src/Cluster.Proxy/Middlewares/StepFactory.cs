@@ -104,7 +104,7 @@ internal sealed class StepFactory : IDisposable
             ErrorPage options => new PageSteps(options.Upstream, Upstreams).ForErrors(options, next),
             RateLimit options => LimitStep.Of(options, next).RunAsync,
             ConcurrencyLimit options => LimitStep.Of(options, next).RunAsync,
-            ForwardAuth { Upstream: { Service: "", IsExternal: false } missing } => request =>
+            ForwardAuth { Upstream: { IsMissing: true } missing } => request =>
                 request.RespondAsync(
                     StatusCodes.Status403Forbidden,
                     $"forward auth: service {missing.Host} is not found"

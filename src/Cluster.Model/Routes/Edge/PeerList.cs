@@ -11,6 +11,9 @@ public static class PeerList
 
     private const int MaxEntryLength = 49;
 
+    /// <summary>That of fc00::/7, the largest private range. A shorter one is a typo, such as /2 for /24.</summary>
+    private const int MinPrefixLength = 7;
+
     private static readonly SearchValues<char> AddressCharacters = SearchValues.Create("0123456789abcdefABCDEF:.");
 
     /// <summary>Returns why an entry of a list is refused, or null.</summary>
@@ -31,7 +34,7 @@ public static class PeerList
             return $"'{entry}' is an IPv4 address in IPv6 notation: write {address.MapToIPv4()}";
         }
 
-        return subnet.PrefixLength == 0
+        return subnet.PrefixLength < MinPrefixLength
             ? $"'{entry}' would let every client choose its address: list only your proxies"
             : null;
     }

@@ -46,7 +46,7 @@ public sealed record Cors : RouteMiddleware
                 "cors",
                 cors.Origins,
                 IsOrigin,
-                "* or an origin such as https://app.example.org, without a path"
+                "* or an origin such as https://app.example.org, without a path or a default port"
             )
         );
         if (cors.AllowsCredentials && cors.Origins.Contains(AnyOrigin, StringComparer.Ordinal))

@@ -31,6 +31,9 @@ public sealed record Upstream
     /// <summary>Whether the host is outside the cluster. A name without a dot always means a service.</summary>
     public bool IsExternal => Service.Length == 0 && Host.AsSpan().ContainsAny('.', ':');
 
+    /// <summary>Whether the URL names a service that <see cref="UpstreamResolver"/> has not found.</summary>
+    public bool IsMissing => Service.Length == 0 && !IsExternal;
+
     internal string? FindUrlProblem(string option)
     {
         bool isPlain = RouteValidator.IsText(Address) && !Address.AsSpan().ContainsAny(" #\\");

@@ -273,7 +273,7 @@ internal sealed class RealTraefik : IAsyncDisposable
                 return;
             }
 
-            await Task.Delay(TimeSpan.FromMilliseconds(20), _timeout.Token);
+            await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, _timeout.Token);
         }
 
         throw new InvalidDataException($"Traefik has panicked: {_panic}");

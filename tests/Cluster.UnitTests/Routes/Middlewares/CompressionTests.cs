@@ -24,11 +24,12 @@ public sealed class CompressionTests : ScriptedSite
     public async Task Chooses_the_encoding(string? expected, string options, string accepted, params string[] headers)
     {
         string body = new('x', 2000);
-        Site = Responding(200, body, headers);
+        Site = Responding(200, body, ["Accept-Ranges: bytes", .. headers]);
         await RouteAsync(options);
         SiteResponse response = await GetAsync("/", $"Accept-Encoding: {accepted}");
         Assert.Equal((expected, body), (response["Content-Encoding"], response.Body));
-        Assert.True(expected is null or "other" || response["Vary"] == "Accept-Encoding");
+        Assert.Equal("Accept-Encoding", response["Vary"]);
+        Assert.Equal(expected is "br" or "gzip", response["Accept-Ranges"] is null);
     }
 
     [Theory]

@@ -12,7 +12,7 @@ namespace Cluster.Proxy.Cache;
 /// <summary>Decides which requests share responses, and for how long (RFC 9111). Pure.</summary>
 internal static class CachePolicy
 {
-    private static readonly TimeSpan MaxLifetime = TimeSpan.FromDays(1);
+    private static readonly TimeSpan MaxLifetime = Model.Routes.Middlewares.Caching.MaxLifetime;
 
     /// <summary>Credentials, and conditions that only the task can evaluate.</summary>
     private static readonly string[] Bypassing =
@@ -104,7 +104,7 @@ internal static class CachePolicy
     }
 
     /// <summary>Returns the age until which a response is fresh, which is at most zero if it must not be stored.</summary>
-    public static TimeSpan LifetimeOf(HttpResponse response, DateTimeOffset now)
+    public static TimeSpan LifetimeOf(HttpResponse response, TimeSpan fallback, DateTimeOffset now)
     {
         if (
             response.StatusCode is not (200 or 203 or 301 or 308 or 404 or 410)
@@ -121,8 +121,13 @@ internal static class CachePolicy
 
         ResponseHeaders headers = response.GetTypedHeaders();
         CacheControlHeaderValue? control = headers.CacheControl;
-        TimeSpan? untilExpiry = headers.Expires - (headers.Date ?? now);
-        TimeSpan lifetime = control?.SharedMaxAge ?? control?.MaxAge ?? untilExpiry ?? TimeSpan.Zero;
+        if (response.Headers.Expires.Count > 0)
+        {
+            // A malformed date, such as 0, lies in the past.
+            fallback = (headers.Expires - (headers.Date ?? now)).GetValueOrDefault();
+        }
+
+        TimeSpan lifetime = control?.SharedMaxAge ?? control?.MaxAge ?? fallback;
         return lifetime < MaxLifetime ? lifetime : MaxLifetime;
     }
 

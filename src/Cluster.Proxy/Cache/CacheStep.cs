@@ -6,7 +6,7 @@ using Microsoft.Extensions.Primitives;
 namespace Cluster.Proxy.Cache;
 
 /// <summary>Responds from the cache, or lets the task respond and stores that.</summary>
-internal sealed class CacheStep(ResponseCache cache, RequestStep next)
+internal sealed class CacheStep(ResponseCache cache, TimeSpan defaultLifetime, RequestStep next)
 {
     public Task RunAsync(ProxiedRequest request)
     {
@@ -61,7 +61,7 @@ internal sealed class CacheStep(ResponseCache cache, RequestStep next)
         request.TaskResponds = headers => isForbidden = CachePolicy.ForbidsStoring(headers);
         int version = cache.VersionOf(key);
         Stream client = request.Http.Response.Body;
-        await using ResponseRecorder recorder = new(request, client, cache);
+        await using ResponseRecorder recorder = new(request, client, cache, defaultLifetime);
         request.Http.Response.Body = recorder;
         try
         {

@@ -4,7 +4,12 @@ using Microsoft.AspNetCore.Http;
 namespace Cluster.Proxy.Cache;
 
 /// <summary>Passes a response's body on without delay, and keeps a copy while the response may be stored.</summary>
-internal sealed class ResponseRecorder(ProxiedRequest request, Stream client, ResponseCache cache) : AsyncStream
+internal sealed class ResponseRecorder(
+    ProxiedRequest request,
+    Stream client,
+    ResponseCache cache,
+    TimeSpan defaultLifetime
+) : AsyncStream
 {
     private readonly MemoryStream _body = new();
     private bool _hasBegun;
@@ -71,7 +76,7 @@ internal sealed class ResponseRecorder(ProxiedRequest request, Stream client, Re
 
         _hasBegun = true;
         HttpResponse response = request.Http.Response;
-        TimeSpan lifetime = CachePolicy.LifetimeOf(response, request.Time.GetUtcNow());
+        TimeSpan lifetime = CachePolicy.LifetimeOf(response, defaultLifetime, request.Time.GetUtcNow());
         TimeSpan age = CachePolicy.AgeOf(response);
         if (age >= lifetime || response.ContentLength > ResponseCache.MaxBodyBytes)
         {

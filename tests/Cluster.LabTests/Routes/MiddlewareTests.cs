@@ -27,9 +27,8 @@ public sealed class MiddlewareTests(RouteLabFixture fixture, ITestOutputHelper o
                   - route: fast.test
                     compress: true
                     compress-min: 0
-                    cache: true
+                    cache: 1h
                     cors: "*"
-                    response-header: Cache-Control:max-age=3600
                     error-page: 404:http://pages{Ready}
               pages:
                 image: lab/web:1

@@ -1,17 +1,23 @@
+using Cluster.Model.Parsing;
+
 namespace Cluster.Model.Routes.Middlewares;
 
 /// <summary>Keeps responses in each node's memory for as long as their headers allow a shared cache to.</summary>
 public sealed record Caching : RouteMiddleware
 {
+    public static readonly TimeSpan MaxLifetime = TimeSpan.FromDays(1);
+
+    /// <summary>For responses that state no lifetime and do not forbid caching.</summary>
+    public TimeSpan DefaultLifetime { get; init; }
+
     public override bool IsOptional => true;
 
-    internal static Caching Read(OptionReader options)
-    {
-        options.Report(options.One("cache").Length > 0 ? "cache takes no value: Cache-Control sets the time" : null);
-        return new();
-    }
+    internal static Caching Read(OptionReader options) =>
+        new() { DefaultLifetime = options.Parsed("cache", GoDuration.Parse, TimeSpan.Zero) };
 
-    internal override void Write(OptionWriter options) => options.Switch("cache", isOn: true);
+    internal override void Write(OptionWriter options) =>
+        options.Each("cache", [DefaultLifetime == TimeSpan.Zero ? null : GoDuration.Format(DefaultLifetime)]);
 
-    internal override string? FindProblem() => null;
+    internal override string? FindProblem() =>
+        DefaultLifetime < TimeSpan.Zero || DefaultLifetime > MaxLifetime ? "the time of cache is from 0s to 24h" : null;
 }

@@ -71,12 +71,13 @@ public sealed class CacheTests : ScriptedSite
 
     [Theory]
     [InlineData(1)]
+    [InlineData(2, "Expires: 0")]
     [InlineData(2, "Cache-Control: private")]
     [InlineData(2, "Set-Cookie: a=1")]
     public async Task The_route_can_give_a_lifetime_but_cannot_overrule_the_task(int requests, params string[] headers)
     {
         Site = Responding(200, "page", headers);
-        await RouteAsync($"cache,response-header={Fresh},response-header=Set-Cookie:");
+        await RouteAsync("cache=1m,response-header=Cache-Control:public,response-header=Set-Cookie:");
         await GetAsync("/");
         await GetAsync("/");
         Assert.Equal(requests, Requests);

@@ -36,7 +36,7 @@ public sealed class MiddlewareSyntaxTests
     [InlineData("forward-auth-header=A", "forward-auth-header needs forward-auth")]
     [InlineData("forwardauth=http://a", "did you mean forward-auth?")]
     [InlineData("forward-auth=http://a,cache", "never cached")]
-    [InlineData("cache=5m", "takes no value")]
+    [InlineData("cache=25h", "from 0s to 24h")]
     [InlineData("compress=zstd", "'zstd' is not br or gzip")]
     [InlineData("rate-limit=many", "such as 100/s")]
     [InlineData("rate-limit=0/s", "rate-limit is from 1 to")]

@@ -16,6 +16,9 @@ public sealed class ProblemSignals
     /// <summary>The certificates of the routes, sorted by host. Null until they are known.</summary>
     public IReadOnlyList<SiteSignal>? Sites { get; set; }
 
+    /// <summary>The services that no request reaches, because their routes are closed. Null until they are known.</summary>
+    public IReadOnlyCollection<ServiceId>? ClosedServices { get; set; }
+
     /// <summary>When this leader first had answers of nodes. None until then.</summary>
     internal ClusterTime FirstRoundAt { get; private set; }
 

@@ -7,6 +7,7 @@ namespace Cluster.Control.Problems;
 internal static class RequestRules
 {
     private const int LeastFailures = 3;
+    private const string Closed = "its routes are closed and return 403";
 
     /// <summary>The shares of failed requests at which a problem begins and ends, and is critical and no longer.</summary>
     private const double RaiseShare = 0.05;
@@ -25,13 +26,29 @@ internal static class RequestRules
             return null;
         }
 
+        if (situation.Signals.ClosedServices?.Contains(service.Id) == true)
+        {
+            return Symptom
+                .Of(ProblemKinds.FailingRequests, service)
+                .Critical()
+                .Says($"requests to service {service.Spec.Name} fail", Closed, "cluster route ls") with
+            {
+                Grace = Sustained,
+            };
+        }
+
         if (FirstResponseCheck.FailureOf(service) is { } failure)
         {
             return Describe(situation, facts, failure).Critical();
         }
 
-        // Without a task the missing replicas are the problem, and an update judges its own requests.
         ProblemRecord? known = situation.Known(ProblemKinds.FailingRequests, service.Id);
+        if (known?.Reason == Closed)
+        {
+            return situation.Signals.ClosedServices is null ? Symptom.Keep(known) : null;
+        }
+
+        // Without a task the missing replicas are the problem, and an update judges its own requests.
         if (facts.Health.Running == 0 || service.Update is { IsGoingOn: true })
         {
             return Symptom.Keep(known);

@@ -1,7 +1,9 @@
 using Cluster.Control.Problems;
+using Cluster.Control.Routes;
 using Cluster.Manager.EventLoop;
 using Cluster.Manager.Raft;
 using Cluster.Manager.Routes;
+using Cluster.Model.Routes;
 using Cluster.Model.Time;
 using Cluster.Raft;
 using Cluster.Store;
@@ -30,7 +32,13 @@ internal sealed class LeaderSignals(
         if (signals.Sites is null || time.GetElapsedTime(_sitesReadAt) >= SitesPeriod)
         {
             _sitesReadAt = time.GetTimestamp();
-            signals.Sites = ReadSites(committed.Current);
+            StoreSnapshot view = committed.Current;
+            RouteTable table = RouteCommands.TableOf(view);
+            signals.Sites = ReadSites(view, table);
+            signals.ClosedServices =
+            [
+                .. table.Services.Where(RouteProtection.IsClosed).Select(static service => service.Id),
+            ];
         }
     }
 
@@ -63,8 +71,8 @@ internal sealed class LeaderSignals(
         }
     }
 
-    private SiteSignal[] ReadSites(StoreSnapshot view) =>
-        [.. certifier.Describe(view).Select(ReadSite).OrderBy(static site => site.Host, StringComparer.Ordinal)];
+    private SiteSignal[] ReadSites(StoreSnapshot view, RouteTable table) =>
+        [.. certifier.Describe(view, table).Select(ReadSite).OrderBy(static site => site.Host, StringComparer.Ordinal)];
 
     /// <summary>A shared certificate is reported once, for the host that it comes from.</summary>
     private static SiteSignal ReadSite(SitePlan plan)

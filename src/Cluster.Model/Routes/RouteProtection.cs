@@ -23,6 +23,15 @@ public static class RouteProtection
     public static bool LacksAuthService(this RouteSpec route) =>
         route.Middlewares.Any(static step => step is ForwardAuth { Upstream.IsMissing: true });
 
+    /// <summary>Whether the service has a closed route, and none that reaches it.</summary>
+    public static bool IsClosed(ServiceRoutes service)
+    {
+        ILookup<bool, RouteSpec> isClosed = service
+            .Routes.Where(static route => !route.IsStandIn())
+            .ToLookup(static route => route.IsClosed || route.LacksAuthService());
+        return isClosed[true].Any() && !isClosed[false].Any(ReachesTasks);
+    }
+
     /// <summary>Whether the route forwards any request to a task.</summary>
     public static bool ReachesTasks(this RouteSpec route)
     {

@@ -1,9 +1,11 @@
 using System.CommandLine;
 using Cluster.Cli.CommandLine;
 using Cluster.Control.Problems;
+using Cluster.Control.Routes;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.Problems;
+using Cluster.Model.Routes;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 using Cluster.Store;
@@ -160,6 +162,13 @@ internal sealed class ProblemScene
 
         _loop.Signals.Managers = Managers;
         _loop.Signals.Sites = Sites;
+        _loop.Signals.ClosedServices =
+        [
+            .. RouteCommands
+                .TableOf(Control.State)
+                .Services.Where(RouteProtection.IsClosed)
+                .Select(static service => service.Id),
+        ];
         if (_seconds % RoundSeconds != 0)
         {
             return;

@@ -23,6 +23,22 @@ public sealed class ServiceProblemTests
     private ControlScene Control => _scene.Control;
 
     [Fact]
+    public void Closed_routes_are_a_problem_until_they_open()
+    {
+        _scene.Control.AddService("web", 1, static spec =>
+            spec with
+            {
+                Routes = [RouteSyntax.Parse("a.org,forward-auth=http://auth").Value],
+            }
+        );
+        _scene.Run(60);
+        _scene.AssertAlerts("+failing-requests web");
+        _scene.Control.AddService("auth", 1);
+        _scene.Run(120);
+        _scene.AssertAlerts("-failing-requests web");
+    }
+
+    [Fact]
     public void Deploying_scaling_and_draining_write_nothing()
     {
         ServiceId web = Control.AddService("web", 3);

@@ -72,6 +72,7 @@ public static class SecretCommands
         spec = opened.Value;
         bool isUnchanged = file.Content.AsSpan().SequenceEqual(spec.Content.AsSpan());
         if (!isUnchanged && SecretVariableChecks.CheckUpdate(transaction, spec, isHotReload: refresh is not null) is { } unfit) return unfit;
+        if (TraefikChecks.FileUpdate(transaction, file, spec) is { } unreadable) return unreadable;
         if (isUnchanged)
         {
             transaction.Put(file with { Labels = labels });

@@ -28,7 +28,8 @@ public static class RouteCommands
     internal static RouteTable Translate(StoreView view, IReadOnlyList<(ServiceId Id, ServiceSpec Spec)> services, RouteSettings? settings = null)
     {
         settings ??= SettingsOf(view);
-        RouteTable table = RouteTable.Of(services, settings.ReadsTraefikLabels, settings.IsTraefikExtended, file => TraefikFiles.Find(view, file));
+        RouteTable table = RouteTable.Of(
+            services, settings.ReadsTraefikLabels, settings.IsTraefikExtended, (file, variables) => TraefikFiles.Find(view, file, variables));
         return settings.IsTraefikExtended ? TraefikPortChecks.WithoutTakenPorts(view, table, services) : table;
     }
 

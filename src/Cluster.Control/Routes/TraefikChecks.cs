@@ -54,6 +54,30 @@ internal static class TraefikChecks
         return Compare(view, spec.Name, before: [.. others, present.Spec], after: [.. others, spec]);
     }
 
+    /// <summary>Refuses new content with a syntax error for a file of Traefik, because it would close all sites.</summary>
+    public static ClusterError? FileUpdate(StoreView view, SecretRecord file, SecretSpec next)
+    {
+        if (RouteCommands.SettingsOf(view) is not { ReadsTraefikLabels: true, IsTraefikExtended: true })
+        {
+            return null;
+        }
+
+        IEnumerable<ClusterError> errors =
+            from service in view.ServicesOfSecret(file.Id)
+            where TraefikService.ConfiguresRoutes(service.Spec)
+            from reference in service.Spec.Container.Secrets
+            where reference.Id == file.Id && TraefikFile.FormatOf(reference.Target).Length > 0
+            where TraefikFiles.Find(view, reference, service.Spec.Container.Env) is { Problem: null }
+            let problem = TraefikFiles
+                .Parse(reference.Target, next.Content.AsSpan(), service.Spec.Container.Env)
+                .Problem
+            where problem is not null
+            select ClusterError.Invalid(
+                $"service {service.Spec.Name} reads {file.Name} as {reference.Target}, and its sites would close: {problem}"
+            );
+        return errors.FirstOrDefault();
+    }
+
     private static ServiceSpec[] ServicesExcept(StoreView view, ServiceRecord[] excluded) =>
         RouteCommands
             .Candidates(view)

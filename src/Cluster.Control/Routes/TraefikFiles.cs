@@ -2,20 +2,24 @@ using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Cluster.Compose.Yaml;
 using Cluster.Model.Routes.Traefik;
 
 namespace Cluster.Control.Routes;
 
 /// <summary>Parses the configs and secrets of Traefik services.</summary>
-public static class TraefikFiles
+public static partial class TraefikFiles
 {
     private const int MaxCharacters = 256 << 10;
     private const int MaxSettings = 5000;
     private const int MaxKeyLength = 512;
 
-    /// <summary>By record and format. Records are immutable, so the cache changes no result.</summary>
-    private static readonly ConditionalWeakTable<SecretRecord, ConcurrentDictionary<string, TraefikFile>> Parsed = [];
+    /// <summary>By record, format and variables. Records are immutable, so the cache changes no result.</summary>
+    private static readonly ConditionalWeakTable<
+        SecretRecord,
+        ConcurrentDictionary<(string, ValueList<string>), TraefikFile>
+    > Parsed = [];
 
     /// <param name="path">Its extension selects the format. Other files than YAML and TOML have only a text.</param>
     /// <param name="text">The content.</param>
@@ -56,7 +60,7 @@ public static class TraefikFiles
             };
     }
 
-    internal static TraefikFile? Find(StoreView view, SecretReference reference)
+    internal static TraefikFile? Find(StoreView view, SecretReference reference, ValueList<string> variables)
     {
         // A spec that is being checked has only the name.
         SecretRecord? record = view.GetSecret(reference.Id) ?? view.FindSecretByName(reference.Kind, reference.Name);
@@ -71,11 +75,34 @@ public static class TraefikFiles
         }
 
         return Parsed
-            .GetValue(record, static _ => new(StringComparer.Ordinal))
-            .GetOrAdd(TraefikFile.FormatOf(reference.Target), _ =>
-                Parse(reference.Target, Encoding.UTF8.GetString(record.Content.AsSpan()))
+            .GetValue(record, static _ => new())
+            .GetOrAdd((TraefikFile.FormatOf(reference.Target), variables), _ =>
+                Parse(reference.Target, record.Content.AsSpan(), variables)
             );
     }
+
+    internal static TraefikFile Parse(string path, ReadOnlySpan<byte> content, ValueList<string> variables)
+    {
+        int inserted = 0;
+        return Parse(path, Variable().Replace(Encoding.UTF8.GetString(content), ValueOf));
+
+        // A variable that the spec lacks may come from a secret or the image, so the file stays a template.
+        string ValueOf(Match use)
+        {
+            string prefix = use.Groups["name"].Value + "=";
+            string? variable = variables.LastOrDefault(one => one.StartsWith(prefix, StringComparison.Ordinal));
+            if (variable is null || inserted > MaxCharacters)
+            {
+                return use.Value;
+            }
+
+            inserted += variable.Length;
+            return variable[prefix.Length..];
+        }
+    }
+
+    [GeneratedRegex("""\{\{ *env +["`](?<name>\w+)["`] *\}\}""")]
+    private static partial Regex Variable();
 
     private static bool TryFlatten(string key, JsonNode node, List<TraefikSetting> settings)
     {

@@ -29,4 +29,6 @@ public sealed record TraefikFile(string Text)
 }
 
 /// <summary>Returns the file that a container gets; null if the config or secret does not exist.</summary>
-public delegate TraefikFile? TraefikFileLookup(SecretReference reference);
+/// <param name="reference">The config or secret.</param>
+/// <param name="variables">The values for <c>{{ env "NAME" }}</c>, each as NAME=VALUE.</param>
+public delegate TraefikFile? TraefikFileLookup(SecretReference reference, ValueList<string> variables);

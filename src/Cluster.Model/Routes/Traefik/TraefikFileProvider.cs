@@ -106,7 +106,7 @@ internal sealed class TraefikFileProvider
 
     private void LoadFile(string path, TraefikFileSystem files)
     {
-        TraefikFile file = files.ReadSettings(path);
+        TraefikFile file = files.ReadSettings(path, isTemplate: true);
         if (FindProblem(file, files.IsSecret(path)) is { } problem)
         {
             HiddenSource ??= $"{path} ({problem})";
@@ -162,7 +162,7 @@ internal sealed class TraefikFileProvider
 
         if (file.Text.Contains("{{", StringComparison.Ordinal))
         {
-            return "it is a template: replace each {{ }} by its value";
+            return "it is a template: replace each {{ }} by its value, except {{ env \"NAME\" }} for a variable of the service";
         }
 
         // A misspelled section may have been meant as a guard.

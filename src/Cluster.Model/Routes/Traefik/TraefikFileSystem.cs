@@ -37,15 +37,16 @@ internal sealed class TraefikFileSystem(ContainerSpec container, TraefikFileLook
             .Where(path => IsWithin(path, Resolve(directory)) && TraefikFile.FormatOf(path).Length > 0)
             .OrderBy(static path => path.Replace('/', '\0'), StringComparer.Ordinal);
 
-    public TraefikFile Read(string path)
+    public TraefikFile Read(string path, bool isTemplate = false)
     {
-        TraefikFile? file = ReferenceAt(path) is { } reference ? lookup?.Invoke(reference) : null;
+        ValueList<string> variables = isTemplate ? container.Env : [];
+        TraefikFile? file = ReferenceAt(path) is { } reference ? lookup?.Invoke(reference, variables) : null;
         return file ?? new("") { Problem = "it is not a config of the service" };
     }
 
-    public TraefikFile ReadSettings(string path) =>
+    public TraefikFile ReadSettings(string path, bool isTemplate = false) =>
         TraefikFile.FormatOf(path).Length > 0
-            ? Read(path)
+            ? Read(path, isTemplate)
             : new("") { Problem = "its name does not end in .yml, .yaml or .toml" };
 
     /// <summary>Reads an htpasswd file. Errors quote nothing, because a label can name any secret of Traefik.</summary>

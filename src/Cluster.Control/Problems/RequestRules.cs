@@ -66,7 +66,9 @@ internal static class RequestRules
 
         bool wasCritical = known?.Severity == ProblemSeverity.Critical;
         bool isCritical = window.FailedShare >= (wasCritical ? HoldCriticalShare : CriticalShare);
-        string reason = $"{(isCritical ? "many" : "some")} of its latest requests got status 5xx or no response";
+        string reason =
+            $"{(isCritical ? "many" : "some")} of its latest requests got status 5xx or no response; "
+            + "'cluster route logs --status 5xx' shows whether the proxy or a task failed them";
         return Describe(situation, facts, reason).Critical(isCritical);
     }
 

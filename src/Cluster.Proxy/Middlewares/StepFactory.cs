@@ -80,8 +80,10 @@ internal sealed class StepFactory : IDisposable
     /// <summary>A client whose address is refused meets no step but the error pages.</summary>
     private RequestStep Admit(RouteSpec route, RequestStep next)
     {
+        // A router has its allow list in this field only if that comes before its error pages.
+        IEnumerable<ErrorPage> pages = route.Priority > 0 ? [] : route.Middlewares.OfType<ErrorPage>();
         RequestStep refuse = GuardSteps.RefuseAsync;
-        foreach (ErrorPage page in route.Middlewares.OfType<ErrorPage>().Reverse())
+        foreach (ErrorPage page in pages.Reverse())
         {
             refuse = Create(page, refuse);
         }

@@ -95,7 +95,8 @@ internal sealed class UpstreamClient : IDisposable
             attempt++
         )
         {
-            // A service that scales on requests must see these too.
+            // A service that scales on requests must see these too. Their status says nothing about its health.
+            task.Counters.Connection();
             tasks.Counters.Connection();
             try
             {

@@ -64,6 +64,7 @@ public sealed partial class ScopedDashboardTests : IAsyncLifetime
         ["node"] = ("GET", "node", Reduced),
         ["images"] = ("GET", "node", Reduced),
         ["routes"] = ("GET", "node", Reduced),
+        ["route-logs"] = ("GET", "service", Reduced),
         ["volumes"] = ("GET", "node", Reduced),
         ["copies"] = ("GET", "node", Reduced),
         ["history"] = ("GET", "node", Reduced),

@@ -111,6 +111,14 @@ public sealed class ForwardAuthTests : ScriptedSite
     }
 
     [Fact]
+    public async Task Autoscaling_sees_the_load_of_the_service_and_its_task()
+    {
+        await RouteAsync($"forward-auth={SideUrl}");
+        await GetAsync("/");
+        Assert.Equal([1, 1], (await CountersOfAsync("side")).Select(static one => one.Connections));
+    }
+
+    [Fact]
     public async Task The_body_goes_to_the_task_alone()
     {
         Side = static context => Responding(context.Request.ContentLength is null ? 200 : 400, "")(context);

@@ -45,6 +45,14 @@ public sealed class PageTests : ScriptedSite
     }
 
     [Fact]
+    public async Task Maintenance_is_no_failure_of_the_service()
+    {
+        await RouteAsync("maintenance");
+        Assert.Equal(503, (await GetAsync("/")).Status);
+        Assert.Equal([0, 0], (await CountersOfAsync("web")).Select(static one => one.Errors));
+    }
+
+    [Fact]
     public async Task A_refusal_of_forward_auth_can_become_a_redirect_to_the_login()
     {
         Side = static context =>

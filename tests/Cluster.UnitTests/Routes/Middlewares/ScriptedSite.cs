@@ -118,6 +118,9 @@ public abstract class ScriptedSite : IAsyncLifetime
         );
     }
 
+    protected async Task<IEnumerable<Cluster.Api.V1.ProxyCounters>> CountersOfAsync(string service) =>
+        (await Proxy.HandleAsync(new() { ReadCounters = true })).Counters.Where(one => one.Service == service);
+
     protected async Task<NetworkStream> ConnectAsync()
     {
         Socket socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };

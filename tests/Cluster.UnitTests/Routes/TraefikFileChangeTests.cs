@@ -23,6 +23,7 @@ public sealed class TraefikFileChangeTests
     public void A_template_gets_the_present_value_of_its_variable()
     {
         Assert.Equal(["nas.a.org"], Deploy("DOMAIN=a.org"));
+        Assert.Empty(_scene.Cluster.Table.Notes);
         Assert.Equal(["nas.b.org"], Deploy("DOMAIN=b.org"));
         Assert.Empty(Deploy("OTHER=b.org"));
     }

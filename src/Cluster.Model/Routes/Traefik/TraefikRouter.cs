@@ -250,7 +250,11 @@ internal sealed class TraefikRouter
         }
 
         Result<TraefikBackend> backend = Backends.Find(_router, _source);
-        if (backend.IsOk && backend.Value.Service is { Replicas: 0 } stopped && stopped.Name == _traefik.Name)
+        if (
+            backend.IsOk
+            && backend.Value is { ExternalHosts.IsEmpty: true, Service: { Replicas: 0 } stopped }
+            && stopped.Name == _traefik.Name
+        )
         {
             _notes.Add($"router {_router.Name} returns 503: it routes to Traefik itself, which has no tasks");
         }

@@ -36,6 +36,10 @@ public sealed class ExternalServerTests : RunningProxy
     [InlineData("https://nas.example.org:5001", "nas.example.org")]
     [InlineData("http://192.0.2.1", "192.0.2.1")]
     [InlineData("http://127.0.0.1:8080", null)]
+    [InlineData("http://localhost.:8080", null)]
+    [InlineData("http://app.localhost:8080", null)]
+    [InlineData("http://[::1]:8080", null)]
+    [InlineData("http://[::ffff:127.0.0.2]:8080", null)]
     [InlineData("http://0.0.0.0:8080", null)]
     [InlineData("http://tasks.missing", null)]
     public void A_url_that_meant_a_container_closes_its_router(string url, string? host)

@@ -18,18 +18,11 @@ public sealed record Upstream
     public Uri? Url =>
         Uri.TryCreate(Address, UriKind.Absolute, out Uri? url) && url.Scheme is "http" or "https" ? url : null;
 
-    /// <summary>The URL's host, without the prefix with which DNS lists a service's tasks.</summary>
-    public string Host
-    {
-        get
-        {
-            string host = Url?.Host ?? "";
-            return host.Split('.') is ["tasks", var service] ? service : host;
-        }
-    }
+    /// <inheritdoc cref="ServerUrls.HostOf"/>
+    public string Host => Url is { } url ? ServerUrls.HostOf(url) : "";
 
-    /// <summary>Whether the host is outside the cluster. A name without a dot always means a service.</summary>
-    public bool IsExternal => Service.Length == 0 && Host.AsSpan().ContainsAny('.', ':');
+    /// <summary>Whether the host is outside the cluster.</summary>
+    public bool IsExternal => Service.Length == 0 && ServerUrls.MayBeExternal(Host);
 
     /// <summary>Whether the URL names a service that <see cref="UpstreamResolver"/> has not found.</summary>
     public bool IsMissing => Service.Length == 0 && !IsExternal;

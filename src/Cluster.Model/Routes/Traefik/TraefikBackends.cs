@@ -1,4 +1,3 @@
-using Cluster.Model.Parsing;
 using Cluster.Model.Routes.Middlewares;
 
 namespace Cluster.Model.Routes.Traefik;
@@ -121,10 +120,10 @@ internal sealed class TraefikBackends(
         );
     }
 
-    /// <summary>A number counts seconds, and zero means no limit.</summary>
+    /// <summary>Zero means no limit.</summary>
     private static TimeSpan ParseTimeout(string text)
     {
-        Result<TimeSpan> limit = GoDuration.Parse(text.All(char.IsAsciiDigit) ? text + "s" : text);
+        Result<TimeSpan> limit = TraefikLabels.ParseDuration(text);
         bool isShorter = limit.IsOk && limit.Value > TimeSpan.Zero && limit.Value < LongestWait;
         return isShorter ? limit.Value : LongestWait;
     }
@@ -149,11 +148,8 @@ internal sealed class TraefikBackends(
     private static Uri? ParseUrl(string? text) =>
         Uri.TryCreate(text, UriKind.Absolute, out Uri? url) && url.Scheme is "http" or "https" or "h2c" ? url : null;
 
-    /// <summary>A name without a dot means a service, and a loopback address meant Traefik's own container.</summary>
     private static bool IsExternal(Uri url) =>
-        HostOf(url).AsSpan().ContainsAny('.', ':') && url is { IsLoopback: false, Host: not ("0.0.0.0" or "[::]") };
-
-    private static string HostOf(Uri url) => url.Host.Split('.') is ["tasks", var name] ? name : url.Host;
+        ServerUrls.MayBeExternal(ServerUrls.HostOf(url)) && !ServerUrls.IsLocal(url);
 
     private string? SettingOf(TraefikObject? transport, string key) =>
         transport is null ? traefik.Arguments?["serverstransport." + key] : transport[key];
@@ -192,7 +188,7 @@ internal sealed class TraefikBackends(
 
         options.Values[Port] = $"{(urls[0].Port > 0 ? urls[0].Port : RouteSpec.HttpPort)}";
         options.Values[Scheme] = urls[0].Scheme;
-        ValueList<string> hosts = [.. urls.Select(HostOf).Distinct(StringComparer.Ordinal)];
+        ValueList<string> hosts = [.. urls.Select(ServerUrls.HostOf).Distinct(StringComparer.Ordinal)];
         return services.Where(other => hosts.Any(host => IsNamed(other, host))).ToArray() switch
         {
             [] when urls.All(IsExternal) => new TraefikBackend(source.Service, options) { ExternalHosts = hosts },

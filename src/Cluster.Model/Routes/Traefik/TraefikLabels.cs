@@ -74,6 +74,9 @@ internal sealed class TraefikLabels
     /// <summary>Reads the value of a key that has options, such as <c>tls</c>: no value turns it on too.</summary>
     public static bool EnablesSection(string value) => value.ToLowerInvariant() is "" or "true";
 
+    /// <summary>A number without a unit counts seconds.</summary>
+    public static Result<TimeSpan> ParseDuration(string text) => Parsing.GoDuration.Parse(text.All(char.IsAsciiDigit) ? text + "s" : text);
+
     public static string[] ListOf(string? value) =>
         value?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? [];
 

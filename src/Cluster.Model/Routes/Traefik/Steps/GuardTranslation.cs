@@ -1,4 +1,3 @@
-using System.Net;
 using Cluster.Model.Routes.Middlewares;
 
 namespace Cluster.Model.Routes.Traefik.Steps;
@@ -72,7 +71,7 @@ internal static class GuardTranslation
     public static RouteMiddleware[] ForwardAuth(MiddlewareOptions options, string caller)
     {
         Upstream server = new() { Address = options.Required("address"), Caller = caller };
-        if (server.Url is { } url && IsLocal(url))
+        if (server.Url is { } url && ServerUrls.IsLocal(url))
         {
             options.Refuse(
                 "address",
@@ -107,17 +106,5 @@ internal static class GuardTranslation
             KeepsMethod = options.Switch("preserverequestmethod"),
         };
         return [auth];
-    }
-
-    private static bool IsLocal(Uri url)
-    {
-        string host = url.Host.TrimEnd('.');
-        if (!IPAddress.TryParse(host, out IPAddress? given))
-        {
-            return host.Split('.') is [.., "localhost"] or ["localhost", "localdomain"];
-        }
-
-        IPAddress address = given.IsIPv4MappedToIPv6 ? given.MapToIPv4() : given;
-        return IPAddress.IsLoopback(address) || address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
     }
 }

@@ -1,4 +1,3 @@
-using Cluster.Model.Parsing;
 using Cluster.Model.Routes.Middlewares;
 
 namespace Cluster.Model.Routes.Traefik.Steps;
@@ -27,7 +26,7 @@ internal static class LimitTranslation
     private static TimeSpan PeriodOf(MiddlewareOptions options)
     {
         string text = options.Text("period") ?? "0";
-        Result<TimeSpan> period = GoDuration.Parse(text.All(char.IsAsciiDigit) ? text + "s" : text);
+        Result<TimeSpan> period = TraefikLabels.ParseDuration(text);
         if (!period.IsOk)
         {
             options.Refuse("period", $"is '{text}', and must be a duration such as 1m");

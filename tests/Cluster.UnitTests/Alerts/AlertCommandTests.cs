@@ -27,7 +27,7 @@ public sealed class AlertCommandTests : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        _manager = await RunningManager.StartAsync();
+        _manager = await RunningManager.StartWithFailoverAsync();
         using X509Certificate2 user = await _manager.IssueUserAsync("alice", UserRole.Administrator);
         using ECDsa key = user.GetECDsaPrivateKey()!;
         await IdentityBundle

@@ -24,7 +24,7 @@ public sealed class SeveralBuildManagersTests : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        _first = await RunningManager.StartAsync(imageServices: _firstHost.Services);
+        _first = await RunningManager.StartWithFailoverAsync(imageServices: _firstHost.Services);
         _second = await _first.AddAsync(imageServices: _secondHost.Services);
         _client = await RemoteClient.CreateAsync(_first, UserRole.Operator, $"{_first.Address}", $"{_second.Address}");
         _firstHost.Images.Add(Name, '1', namedAt: 100);

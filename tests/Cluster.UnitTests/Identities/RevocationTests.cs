@@ -26,7 +26,7 @@ public sealed class RevocationTests : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        _leader = await RunningManager.StartAsync();
+        _leader = await RunningManager.StartWithFailoverAsync();
         _follower = await _leader.AddAsync();
         _root = _leader.Connect(_leader.ManagerCertificate);
     }

@@ -67,10 +67,7 @@ public sealed class ClockSkewTests : IDisposable
             .WriteAsync(identity);
         CliResult shown = await CliResult.OfAsync("--identity", identity, "node", "inspect", "--format", "{{.Status.ClockSkew}}", id);
         Assert.Equal("", shown.Error);
-
-        // On a busy machine an election may have made the one lead that is an hour ahead itself.
-        bool isMoved = (await leader.NodesAsync()).Any(node => node.Leader && node.Id != leader.Node.Id.ToString());
-        Assert.Matches(isMoved ? @"^(59m|1h)" : @"^(1h[1-5]\d?m[\d.]+s|2h0m0s)\n$", shown.Output);
+        Assert.Matches(@"^(1h[1-5]\d?m[\d.]+s|2h0m0s)\n$", shown.Output);
         Assert.Contains(log.Lines, line => line.StartsWith("The clock of node ", StringComparison.Ordinal)
             && line.Contains(" ahead of this manager's", StringComparison.Ordinal));
     }

@@ -31,7 +31,7 @@ public sealed class HealthTests
     [Fact]
     public async Task Tells_a_watcher_when_there_is_no_majority_any_more()
     {
-        await using RunningManager first = await RunningManager.StartAsync();
+        await using RunningManager first = await RunningManager.StartWithFailoverAsync();
         await using RunningManager second = await first.AddAsync();
         await using RpcChannel channel = first.Connect(await first.IssueUserAsync("balancer", UserRole.Reader));
         using AsyncServerStreamingCall<HealthCheckResponse> watch = new Health.HealthClient(channel).Watch(new HealthCheckRequest());

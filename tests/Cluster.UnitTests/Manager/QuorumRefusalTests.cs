@@ -34,7 +34,7 @@ public sealed class QuorumRefusalTests
     [Fact]
     public async Task Takes_no_manager_away_that_is_needed_while_another_is_down()
     {
-        await using RunningManager first = await RunningManager.StartAsync();
+        await using RunningManager first = await RunningManager.StartWithFailoverAsync();
         await using RunningManager second = await first.AddAsync();
         await using RunningManager third = await first.AddAsync();
         await third.StopAsync();

@@ -36,7 +36,7 @@ public sealed class QuorumTests
     [Fact]
     public async Task Goes_on_when_the_leader_stops_and_takes_it_back()
     {
-        await using RunningManager first = await RunningManager.StartAsync();
+        await using RunningManager first = await RunningManager.StartWithFailoverAsync();
         await using RunningManager second = await first.AddAsync();
         await using RunningManager third = await first.AddAsync();
         await CreateAsync(first, "before");
@@ -54,7 +54,7 @@ public sealed class QuorumTests
     [Fact]
     public async Task Takes_further_managers_in_when_its_log_is_only_a_snapshot()
     {
-        await using RunningManager first = await RunningManager.StartAsync();
+        await using RunningManager first = await RunningManager.StartWithFailoverAsync();
         await CreateAsync(first, "in-the-snapshot");
         await first.Role.SaveSnapshotAsync(CancellationToken.None);
         await using RunningManager second = await first.AddAsync();
@@ -70,7 +70,7 @@ public sealed class QuorumTests
     [Fact]
     public async Task Takes_in_a_manager_that_was_stopped_while_it_joined()
     {
-        await using RunningManager first = await RunningManager.StartAsync();
+        await using RunningManager first = await RunningManager.StartWithFailoverAsync();
         await using RunningManager second = await first.AddAsync(wasStopped: true);
         using CancellationTokenSource timeout = new(TimeSpan.FromMinutes(3), TimeProvider.System);
         while (!await AnswersAsync(second)) timeout.Token.ThrowIfCancellationRequested(); // it does when it has heard of itself
@@ -96,7 +96,7 @@ public sealed class QuorumTests
     [Fact]
     public async Task Serves_nobody_without_a_majority()
     {
-        await using RunningManager first = await RunningManager.StartAsync();
+        await using RunningManager first = await RunningManager.StartWithFailoverAsync();
         await using RunningManager second = await first.AddAsync();
         await first.StopAsync();
 
@@ -115,7 +115,7 @@ public sealed class QuorumTests
     [Fact]
     public async Task A_manager_that_cannot_know_a_node_yet_sends_it_away_without_giving_it_up()
     {
-        await using RunningManager first = await RunningManager.StartAsync();
+        await using RunningManager first = await RunningManager.StartWithFailoverAsync();
         await using RunningManager second = await first.AddAsync();
         await using RunningManager third = await first.AddAsync();
         await third.StopAsync();
@@ -136,7 +136,7 @@ public sealed class QuorumTests
     [Fact]
     public async Task Demotes_the_leader_and_refuses_its_certificate_at_once()
     {
-        await using RunningManager first = await RunningManager.StartAsync();
+        await using RunningManager first = await RunningManager.StartWithFailoverAsync();
         await using RunningManager second = await first.AddAsync();
         await using RunningManager third = await first.AddAsync();
 
@@ -173,7 +173,7 @@ public sealed class QuorumTests
     [Fact]
     public async Task A_manager_that_was_removed_while_it_was_down_says_so()
     {
-        await using RunningManager first = await RunningManager.StartAsync();
+        await using RunningManager first = await RunningManager.StartWithFailoverAsync();
         await using RunningManager second = await first.AddAsync();
         await using RunningManager third = await first.AddAsync();
         await third.StopAsync();

@@ -60,6 +60,15 @@ internal sealed class RunningManager : IAsyncDisposable
     /// <summary>So long that nobody has to speak in time whom a test plays.</summary>
     public static TimeSpan HeartbeatPeriod { get; } = TimeSpan.FromMinutes(1);
 
+    /// <summary>
+    /// So long that the first manager stays the leader when a busy machine stalls its disk or its threads. An election
+    /// fails the calls in progress, and a slow one ends the agents' sessions.
+    /// </summary>
+    private static TimeSpan StableElectionTimeout { get; } = TimeSpan.FromMinutes(1);
+
+    /// <summary>Outlasts short stalls, and leaves time for three elections while a call waits for a leader.</summary>
+    public static TimeSpan FailoverElectionTimeout { get; } = TimeSpan.FromSeconds(2);
+
     public ClusterTrust Trust => _options.Trust;
 
     public JoinToken ManagerToken => JoinToken.Create(Cluster.Root.CertificateDer.AsSpan(), Cluster.JoinSecrets.Manager);
@@ -99,6 +108,7 @@ internal sealed class RunningManager : IAsyncDisposable
             LogDirectory = Path.Combine(directory, "raft"),
             Bootstrap = new BootstrapState(cluster, node),
             TimeProvider = time,
+            ElectionTimeout = StableElectionTimeout,
             Loggers = loggers ?? NullLoggerFactory.Instance,
             ImageServices = imageServices ?? [],
             LockChanged = lockChanged ?? (static _ => { }),
@@ -108,6 +118,10 @@ internal sealed class RunningManager : IAsyncDisposable
         manager.Role = await ManagerRole.StartAsync(options, manager.Limits, CancellationToken.None);
         return manager;
     }
+
+    /// <summary>For tests that stop one of several managers or demote the leader, which the others must notice.</summary>
+    public static Task<RunningManager> StartWithFailoverAsync(IReadOnlyList<ServerServiceDefinition>? imageServices = null) =>
+        StartAsync(imageServices: imageServices, configure: static options => options with { ElectionTimeout = FailoverElectionTimeout });
 
     /// <summary>
     /// A further manager of the same cluster, as 'node join' with the manager's token makes it; returns when it counts for the quorum.

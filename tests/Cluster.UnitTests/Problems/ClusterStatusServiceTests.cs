@@ -15,7 +15,7 @@ public sealed class ClusterStatusServiceTests
     [Fact]
     public async Task A_follower_answers_with_the_leaders_list_and_without_a_leader_says_so()
     {
-        await using RunningManager leader = await RunningManager.StartAsync();
+        await using RunningManager leader = await RunningManager.StartWithFailoverAsync();
         await using RunningManager follower = await leader.AddAsync();
         await leader.CreateServiceAsync("web", Base36.Format(1), replicas: 2);
         await using RpcChannel channel = follower.Connect(follower.ManagerCertificate);

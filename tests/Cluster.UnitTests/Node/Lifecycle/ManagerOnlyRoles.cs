@@ -12,6 +12,7 @@ using Cluster.Model.Objects;
 using Cluster.Model.States;
 using Cluster.Node.Roles;
 using Cluster.Rpc.Server;
+using Cluster.UnitTests.Manager;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Cluster.UnitTests.Node.Lifecycle;
@@ -56,7 +57,8 @@ internal sealed class ManagerOnlyRoles(TimeProvider? time = null) : INodeRoles
     }
 
     public async Task<IManagerRole> StartManagerAsync(ManagerRoleOptions settings, CancellationToken ct) =>
-        new RealManager(Manager = await ManagerRole.StartAsync(settings with { TimeProvider = _time }, ct));
+        new RealManager(Manager = await ManagerRole.StartAsync(
+            settings with { TimeProvider = _time, ElectionTimeout = RunningManager.FailoverElectionTimeout }, ct));
 
     public Task<IAgentRole> StartAgentAsync(AgentRoleOptions settings, CancellationToken ct) =>
         Task.FromResult<IAgentRole>(Agent = new IdleAgent(settings));

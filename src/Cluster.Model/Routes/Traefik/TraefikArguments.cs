@@ -196,8 +196,7 @@ internal sealed class TraefikArguments
         }
 
         // The official image has no configuration file. Any other must have one, if nothing else configures it.
-        bool isOfficial = container.Image.Split('@')[0].Split('/') is [_] or [.., "library" or "docker.io", _];
-        return isOfficial || IsConfigured ? null : "its image";
+        return new TraefikImage(container.Image).IsOfficial || IsConfigured ? null : "its image";
     }
 
     private TraefikSetting? Find(string key) =>

@@ -7,9 +7,7 @@ internal sealed class TraefikFileSystem(ContainerSpec container, TraefikFileLook
     private static readonly string[] DataExtensions = ["crt", "htpasswd", "json", "key", "log", "pem", "sock"];
 
     /// <summary>The official image has no configuration file.</summary>
-    public bool HasOfficialImage =>
-        container.Image.Split('@')[0].Split('/') is ([_] or [.., "library" or "docker.io", _]) and [.., var name]
-        && name.Split(':')[0] == "traefik";
+    public bool HasOfficialImage => new TraefikImage(container.Image) is { IsOfficial: true, IsNamedTraefik: true };
 
     /// <summary>The lines that <see cref="ReadUsers"/> took from secrets.</summary>
     public List<string> SecretUsers { get; } = [];

@@ -100,5 +100,5 @@ public static class TraefikService
     }
 
     private static bool RunsTraefik(ContainerSpec container) =>
-        container.Image.Split('@')[0].Split('/')[^1].Split(':')[0] == "traefik" || TraefikArguments.AreIn(container);
+        new TraefikImage(container.Image).IsNamedTraefik || TraefikArguments.AreIn(container);
 }

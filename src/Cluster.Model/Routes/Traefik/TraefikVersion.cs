@@ -11,7 +11,7 @@ internal readonly record struct TraefikVersion(bool IsThird, RuleSyntax DefaultS
     /// <param name="defaultSyntax">The value of <c>core.defaultRuleSyntax</c>.</param>
     public static TraefikVersion Of(string image, string? defaultSyntax)
     {
-        string tag = image.Split('@')[0].Split('/')[^1].Split(':') is ["traefik", var given] ? given : "";
+        string tag = new TraefikImage(image).Version;
         RuleSyntax? ofImage = Parse("v" + tag.TrimStart('v').Split('.', '-')[0]);
         return new(ofImage == RuleSyntax.V3, Parse(defaultSyntax) ?? ofImage ?? RuleSyntax.Either);
     }

@@ -46,18 +46,14 @@ clusterd_pid() { recorded_process "$node_pid_file"; }
 recorded_process() {
     local pid started
     read -r pid started 2>/dev/null <"$1" || return 1
-    [[ $(start_time "$pid") == "$started" ]] || return 1
-    ! process_is_gone "$pid" || return 1
+    ! have_ended "$pid $started" || return 1
     echo "$pid"
 }
-
-# In clock ticks since boot. The name before the parenthesis may hold anything.
-start_time() { sed 's/.*) //' "/proc/$1/stat" 2>/dev/null | cut -d' ' -f20; }
 
 # A socket file alone proves nothing: it outlives a killed daemon.
 clusterd_listens() {
     local pid
-    pid=$(clusterd_pid) && grep -q " 00010000 .* $node_socket\$" "/proc/$pid/net/unix"
+    pid=$(clusterd_pid) && grep -qs " 00010000 .* $node_socket\$" "/proc/$pid/net/unix"
 }
 
 clusterd_listens_or_died() { clusterd_listens || ! clusterd_pid >/dev/null; }
@@ -98,8 +94,7 @@ start_clusterd() {
 stop_clusterd() {
     local pid
     pid=$(clusterd_pid) || return 0
-    kill -TERM "$pid" 2>/dev/null || true
-    wait_until 30 process_is_gone "$pid" || kill -KILL "$pid" 2>/dev/null || true
+    end_processes TERM 30 "$pid" || kill_processes "clusterd on $node" "$pid"
 }
 
 # One of an older build is replaced; its containers stay.
@@ -111,13 +106,9 @@ renew_clusterd() {
 kill_clusterd() {
     local pid
     pid=$(clusterd_pid) || die "clusterd on $node is not running: start it with '$lab_command start $node'"
-    kill -KILL "$pid"
-    wait_until 60 process_is_gone "$pid" || die "clusterd on $node (process $pid) is still there a minute after SIGKILL"
+    kill_processes "clusterd on $node" "$pid"
     rm -f "$node_pid_file"
 }
-
-# One look decides: a zombie may be collected between two, and would then count as alive.
-process_is_gone() { [[ $(awk '/^State:/ {print $2}' "/proc/$1/status" 2>/dev/null) =~ ^[ZX]?$ ]]; }
 
 # For 'status': clusterd, and how many processes there are.
 describe_processes() {
@@ -145,10 +136,13 @@ uts_identity() {
 
 # Kills until nothing is left, since a shim may start something between the look and the kill.
 kill_node_processes() {
-    local pids round frozen
+    local pids round frozen killed=""
     for round in {1..600}; do
         pids=$(node_processes)
-        [[ -n $pids ]] || return 0
+        # An exiting process leaves its namespaces, and so this list, before it has closed its files.
+        if [[ -z $pids ]] && have_ended "$killed"; then return 0; fi
+        # shellcheck disable=SC2086 # a list
+        killed=$({ echo "$killed"; living_processes $pids; } | sort -u)
         # shellcheck disable=SC2086 # a list
         kill -KILL $pids 2>/dev/null || true
         # With cgroups of version 1, a process that a snapshot has frozen dies only when it is thawed.
@@ -157,6 +151,7 @@ kill_node_processes() {
         done
         sleep 0.1
     done
+    pids=$(awk 'NF { print $1 }' <<<"$killed")
     die "processes of $node are still there a minute after SIGKILL: 'ps -fp ${pids//$'\n'/,}' lists them"
 }
 

@@ -57,8 +57,7 @@ run_beside() {
 stop_beside() {
     local pid
     pid=$(recorded_process "$lab_run/$1.pid") || return 0
-    kill "$pid"
-    wait_until 30 process_is_gone "$pid" || kill -KILL "$pid"
+    end_processes TERM 30 "$pid" || kill_processes "$1" "$pid"
 }
 
 # print_addresses "TITLE ADDRESS"…: where to look, as the last lines of a command.

@@ -102,9 +102,8 @@ card() { echo "vec$1:transport=tap,ifname=$2,depth=128,gro=1,mac=02:00:0a:6$1:00
 end_host() {
     local pid
     pid=$(machine_pid) || return 0
-    kill -TERM "$pid"
     # shellcheck disable=SC2046 # a list
-    wait_until 10 process_is_gone "$pid" || kill -KILL $(with_descendants <<<"$pid")
+    end_processes TERM 10 "$pid" || kill_processes "the virtual machine of $node" $(with_descendants <<<"$pid")
     rm -f "$lab_run/$node.machine"
 }
 

@@ -33,6 +33,7 @@ public sealed class FullDiskTests(SmallLabFixture fixture, ITestOutputHelper out
         {
             await RunAsync("sh", "-c", $"cp -a --sparse=never {beside}/. {log}/");
             await lab.StartAsync(manager, ct);
+            await WaitForManagerAsync(lab, ct);
             var daemon = Assert.Single(lab.Processes(manager), process => process.Program == "clusterd").ProcessId;
             await Command.RunAsync("dd", ["if=/dev/zero", $"of={filler}", "bs=1M"], ct); // until there is no room
 
@@ -51,8 +52,7 @@ public sealed class FullDiskTests(SmallLabFixture fixture, ITestOutputHelper out
             // Whoever starts it again is no worse off.
             await lab.KillDaemonAsync(manager, ct);
             await lab.StartAsync(manager, ct);
-            await Eventually.HoldsAsync("the manager answers", Limit, async token =>
-                (await lab.ClusterAsync(["config", "ls"], token)) is { ExitCode: not 0 } result ? result.Errors : null, ct);
+            await WaitForManagerAsync(lab, ct);
             Assert.Empty(acknowledged.Except(await ConfigsAsync(lab, ct)));
 
             File.Delete(filler);
@@ -70,11 +70,15 @@ public sealed class FullDiskTests(SmallLabFixture fixture, ITestOutputHelper out
             await lab.StartAsync(manager, CancellationToken.None);
         }
 
-        await Eventually.HoldsAsync("the manager leads again", Limit, async token =>
-            (await lab.ClusterAsync(["node", "ls"], token)) is { ExitCode: not 0 } result ? result.Errors : null, ct);
+        await WaitForManagerAsync(lab, ct);
 
         async Task RunAsync(string program, params string[] arguments) => (await Command.RunAsync(program, arguments, ct)).OrThrow();
     });
+
+    /// <summary>A daemon opens its socket before its manager has started.</summary>
+    private static async Task WaitForManagerAsync(Lab lab, CancellationToken ct) =>
+        await Eventually.HoldsAsync("the manager responds", Limit, async token =>
+            (await lab.ClusterAsync(["config", "ls"], token)) is { ExitCode: not 0 } result ? result.Errors : null, ct);
 
     /// <summary>What the command line says against it; empty: it is there.</summary>
     private static async Task<string> CreateAsync(Lab lab, string config, CancellationToken ct)

@@ -110,7 +110,7 @@ internal sealed class FaultyCluster(Lab lab, CancellationToken ct) : IAsyncDispo
     public async Task RepairAsync(string moreMemory)
     {
         _visitedPath = "";
-        await ShellAsync($"rm {AgentDirectory}/filler; umount {ReplicaDirectory}");
+        await ShellAsync($"rm {AgentDirectory}/filler; umount --lazy {ReplicaDirectory}");
         await Task.WhenAll(
             ShellAsync(moreMemory),
             RunAsync("route config --acme off"),

@@ -1,0 +1,31 @@
+namespace Cluster.Cli.Import.Translation;
+
+/// <summary>The objects of a Swarm or a Compose host, each as <c>docker inspect</c> prints it.</summary>
+internal sealed record DockerObjects
+{
+    public IReadOnlyList<JsonObject> Services { get; init; } = [];
+
+    /// <summary>The tasks of the services, including those that have ended.</summary>
+    public IReadOnlyList<JsonObject> Tasks { get; init; } = [];
+
+    public IReadOnlyList<JsonObject> Networks { get; init; } = [];
+
+    public IReadOnlyList<JsonObject> Secrets { get; init; } = [];
+
+    public IReadOnlyList<JsonObject> Configs { get; init; } = [];
+
+    /// <summary>The volumes of all nodes, so a name may occur several times.</summary>
+    public IReadOnlyList<JsonObject> Volumes { get; init; } = [];
+
+    /// <summary>The containers of all nodes, including stopped ones.</summary>
+    public IReadOnlyList<JsonObject> Containers { get; init; } = [];
+
+    /// <summary>The images of Compose's containers.</summary>
+    public IReadOnlyList<JsonObject> Images { get; init; } = [];
+
+    /// <summary>The sizes in bytes of those sources of Compose's bind mounts that are regular files, by path.</summary>
+    public IReadOnlyDictionary<string, long> FileSizes { get; init; } = new Dictionary<string, long>();
+
+    /// <summary>The Swarm's <c>DefaultAddrPool</c>. Empty means Docker's default.</summary>
+    public IReadOnlyList<string> AddressPools { get; init; } = [];
+}

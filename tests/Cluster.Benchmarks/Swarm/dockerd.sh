@@ -2,9 +2,6 @@
 # shellcheck disable=SC2154 # shares its variables with the scripts of deploy/lab
 # Runs Debian's dockerd on a host of a lab, without installing it and without letting it write outside the lab.
 
-# What dockerd and iptables load, beyond the libraries of the lab's own packages.
-docker_libraries=(libdevmapper1.02.1 libip4tc2 libip6tc2 libnetfilter-conntrack3 libnfnetlink0)
-
 # Links Docker's programs and iptables into the lab's program directory, and their libraries into $lab_state/lib.
 unpack_docker() {
     local docker client iptables package directory name
@@ -25,17 +22,6 @@ unpack_docker() {
         directory=$(unpack_package "$package")
         find "$directory" -name '*.so.*' -exec ln -s -t "$lab_state/lib" {} +
     done
-}
-
-# convert_image OCI_ARCHIVE NAME DOCKER_ARCHIVE: Docker before version 25 loads only archives with a manifest.json.
-convert_image() {
-    local manifest
-    manifest=$(tar --extract --to-stdout --file "$1" ./index.json | jq -r '.manifests[0].digest | sub(":"; "/")')
-    tar --extract --to-stdout --file "$1" "./blobs/$manifest" | jq --arg name "$2" '
-        def blob: "blobs/" + (.digest | sub(":"; "/"));
-        [{Config: (.config | blob), RepoTags: [$name], Layers: [.layers[] | blob]}]' >"$lab_state/manifest.json"
-    cp "$1" "$3"
-    tar --append --file "$3" --directory "$lab_state" manifest.json
 }
 
 # dockerd and containerd write to fixed paths in /etc, /opt, /run and, despite --data-root, /var/lib/docker. So each host

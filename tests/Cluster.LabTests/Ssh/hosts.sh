@@ -14,10 +14,12 @@ if [[ -z ${work:-} ]]; then
         unpack_package sudo
         unpack_package tcsh')
     work=$(mktemp -d /tmp/ssh$$.XXXX)
-    export work unpacked run_name=ssh$$
+    disk=$(mktemp -d /var/tmp/ssh$$.XXXX) # for what must not be in memory
+    export work disk unpacked run_name=ssh$$
     # shellcheck disable=SC2317 # called by the trap
     clean_up() {
         rmdir "$work"
+        rm -rf --one-file-system "$disk"
         find /sys/fs/cgroup -depth -type d -path "*/$run_name-*" -exec rmdir {} + 2>/dev/null || true
     }
     trap clean_up EXIT
@@ -85,9 +87,9 @@ make_package() {
 # make_host NAME NUMBER: starts it at 192.168.50.1NUMBER, and gives it an alias in the configuration of ssh.
 make_host() {
     local host=$work/$1 root=$work/$1/root
-    mkdir -p "$host"/{root,upper,overlay,state}
+    mkdir -p "$host"/{root,upper,overlay,state,docker}
     mount -t overlay -o "lowerdir=/,upperdir=$host/upper,workdir=$host/overlay" overlay "$root"
-    mkdir -p "$root"/{var/lib/cluster,mnt,srv}
+    mkdir -p "$root"/{var/lib/{cluster,docker},mnt,srv}
     printf 'Host %s\n    HostName 192.168.50.1%s\n' "$1" "$2" >>"$work/shared/ssh_config"
     keep_running "$host" "$2" >"$host/console" 2>&1 &
     soon test -s "$host/upper/var/log/sshd.log"

@@ -1,0 +1,3 @@
+FROM python:3
+COPY web.py /
+CMD ["python3", "/web.py"]

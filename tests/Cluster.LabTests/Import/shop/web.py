@@ -1,0 +1,39 @@
+"""A web service that stores rows in Postgres. It responds to POST /N only after it has committed the row N."""
+
+import signal
+import sys
+from contextlib import closing
+from http import HTTPStatus
+from http.server import BaseHTTPRequestHandler, HTTPServer
+from pathlib import Path
+
+import psycopg2
+
+
+def query(statement: str, *values: int) -> str:
+    password = Path("/run/secrets/db_password").read_text(encoding="utf-8").strip()
+    with closing(psycopg2.connect(host="db", user="postgres", password=password, connect_timeout=2)) as connection:
+        connection.autocommit = True
+        cursor = connection.cursor()
+        cursor.execute(statement, values)
+        return "".join(f"{row[0]}\n" for row in cursor)
+
+
+class Handler(BaseHTTPRequestHandler):
+    def do_GET(self) -> None:
+        if self.path == "/rows":
+            self.respond(query("select id from orders"))
+        else:
+            self.respond(Path("/etc/greeting").read_text(encoding="utf-8"))
+
+    def do_POST(self) -> None:
+        self.respond(query("insert into orders (id) values (%s) returning id", int(self.path[1:])))
+
+    def respond(self, text: str) -> None:
+        self.send_response_only(HTTPStatus.OK)
+        self.end_headers()
+        self.wfile.write(text.encode())
+
+
+signal.signal(signal.SIGTERM, lambda *_: sys.exit())
+HTTPServer(("", 8000), Handler).serve_forever()

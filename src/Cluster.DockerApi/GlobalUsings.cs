@@ -3,8 +3,8 @@ global using System.Text.Json.Nodes;
 global using Cluster.Api.Codec;
 global using Cluster.DockerApi.Connection;
 global using Cluster.DockerApi.Http;
-global using Cluster.DockerApi.Reading;
 global using Cluster.DockerFormat;
+global using Cluster.DockerFormat.Reading;
 global using Cluster.Model;
 global using Cluster.Model.Parsing;
 // The API has a message of the same name.

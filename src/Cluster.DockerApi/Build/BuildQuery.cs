@@ -1,7 +1,6 @@
 using System.Globalization;
 using Cluster.Api.V1;
 using Cluster.DockerApi.Machine;
-using Cluster.DockerApi.Networks;
 using Cluster.Model.Validation;
 
 namespace Cluster.DockerApi.Build;

@@ -1,9 +1,8 @@
 using System.Text.Json.Nodes;
 using Cluster.Api.Codec;
 using Cluster.Api.V1;
-using Cluster.DockerApi.Containers;
-using Cluster.DockerApi.Http;
 using Cluster.DockerFormat;
+using Cluster.DockerFormat.Reading;
 using Xunit;
 
 namespace Cluster.UnitTests.DockerApi;

@@ -1,5 +1,5 @@
-using Cluster.DockerApi.Http;
 using Cluster.DockerApi.Streams;
+using Cluster.DockerFormat.Reading;
 using Xunit;
 
 namespace Cluster.UnitTests.DockerApi;

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Cluster.DockerApi.Http;
 using Cluster.DockerApi.Services;
 using Cluster.DockerFormat;
+using Cluster.DockerFormat.Reading;
 using Cluster.Model.Scaling;
 using Cluster.Model.Specs;
 using Cluster.Model.States;

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Cluster.Agent.Runtime;
 using Cluster.Containers.Runtime;
 using Cluster.DockerApi.Services;
+using Cluster.DockerFormat.Reading;
 using Xunit;
 
 namespace Cluster.UnitTests.DockerApi;

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using Cluster.Api.Codec;
 using Cluster.Api.V1;
-using Cluster.DockerApi.Containers;
 using Cluster.DockerFormat;
+using Cluster.DockerFormat.Reading;
 using Cluster.Model.Addresses;
 using Cluster.Model.States;
 using Xunit;

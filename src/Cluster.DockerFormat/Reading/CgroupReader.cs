@@ -1,11 +1,11 @@
 using Cluster.Model.Specs;
 
-namespace Cluster.DockerApi.Containers;
+namespace Cluster.DockerFormat.Reading;
 
 /// <summary>
 /// Reads Docker's container resources other than memory, processes and whole CPUs, on create and on update.
 /// </summary>
-internal static class CgroupReader
+public static class CgroupReader
 {
     public static CgroupLimits Read(JsonFields json) => new()
     {

@@ -1,7 +1,7 @@
-namespace Cluster.DockerApi.Reading;
+namespace Cluster.DockerFormat.Reading;
 
 /// <summary>
-/// The fields of Docker's API, up to <see cref="ApiVersion.Newest"/>, that Docker acts on and no reader here takes.
+/// The fields of Docker's API, up to the newest version served, that Docker acts on and no reader here takes.
 /// They are refused, because a client would otherwise believe that they hold. A newer version adds its fields here.
 /// </summary>
 internal static class UnsupportedFields

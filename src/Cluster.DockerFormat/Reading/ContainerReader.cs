@@ -3,10 +3,10 @@ using Cluster.Model.Ids;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 
-namespace Cluster.DockerApi.Services;
+namespace Cluster.DockerFormat.Reading;
 
 /// <summary>Reads a task's container from Docker's ContainerSpec.</summary>
-internal static class ContainerReader
+public static class ContainerReader
 {
     public static ContainerSpec Read(JsonFields json)
     {

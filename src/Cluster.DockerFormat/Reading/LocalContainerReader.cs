@@ -1,21 +1,19 @@
-using Cluster.DockerApi.Networks;
-using Cluster.DockerApi.Services;
 using Cluster.Model.Addresses;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 using Cluster.Model.Validation;
 
-namespace Cluster.DockerApi.Containers;
+namespace Cluster.DockerFormat.Reading;
 
 /// <summary>
 /// Reads a standalone container from the request of <c>docker run</c>: Docker's Config, which contains the HostConfig.
 /// </summary>
-internal static class LocalContainerReader
+public static class LocalContainerReader
 {
-    public static StandaloneSpec Read(string name, JsonObject body)
-    {
-        JsonFields json = new(body);
+    public static StandaloneSpec Read(string name, JsonObject body) => Read(name, new JsonFields(body));
 
+    public static StandaloneSpec Read(string name, JsonFields json)
+    {
         // An attach request repeats the first field, and the others are in the query string.
         json.Pass("AttachStdin", "name", "platform");
         UnsupportedContainerFields.RefuseOfConfig(json);
@@ -80,12 +78,12 @@ internal static class LocalContainerReader
         {
             // The built-in networks of a node have no DNS names.
             JsonFields endpoint = endpoints.Object(name);
-            EndpointRoutes.PassFacts(endpoint);
+            AttachmentReader.PassFacts(endpoint);
             links.AddRange(endpoint.Texts("Links"));
-            NetworkAddress address = EndpointRoutes.ReadAddress(endpoint);
+            NetworkAddress address = AttachmentReader.ReadAddress(endpoint);
             if (!address.IsNone) addresses.Add(new WantedAddress(name, address));
             if (name is not ("" or "default") && HostConfigReader.OtherIn(name).Length == 0 && NodeNetworks.ModeOf(name) is null)
-                networks.Add(EndpointRoutes.Read(name, endpoint));
+                networks.Add(AttachmentReader.Read(name, endpoint));
         }
 
         return networks.ToValueList();

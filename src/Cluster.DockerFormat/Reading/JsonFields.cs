@@ -1,13 +1,13 @@
 using System.Globalization;
 using Cluster.Model.Specs;
 
-namespace Cluster.DockerApi.Reading;
+namespace Cluster.DockerFormat.Reading;
 
 /// <summary>
 /// An object of a request, field by field. Names count in any case, as Go reads them, and a field that is null, empty, zero or false is one that is
 /// not given. A field of Docker's that nobody has read in the end is refused by its name (<see cref="RefuseRest"/>).
 /// </summary>
-internal sealed class JsonFields
+public sealed class JsonFields
 {
     private const long NanosecondsPerTick = 100;
 
@@ -146,11 +146,21 @@ internal sealed class JsonFields
         foreach (JsonFields nested in _nested) nested.RefuseRest();
     }
 
+    /// <summary>Returns the paths of the given fields that nobody has read, in this object and below it.</summary>
+    public IEnumerable<string> Unread()
+    {
+        // An object that was opened several times has an instance for each, and any of them may have read a field.
+        JsonFields[] all = [.. WithNested()];
+        IEnumerable<string> given = all.SelectMany(static json => json.Names.Where(name => !IsNothing(json._fields[name])).Select(json.PathOf));
+        IEnumerable<string> read = all.SelectMany(static json => json._read.Select(json.PathOf));
+        return given.Except(read, StringComparer.OrdinalIgnoreCase).Order(StringComparer.Ordinal);
+    }
+
     public ApiException Wrong(string name, string wanted) => ApiException.Invalid($"{PathOf(name)}: {wanted} is required");
 
     public string PathOf(string name) => _path.Length == 0 ? name : $"{_path}.{name}";
 
-    private static bool IsNothing(JsonNode? value) => value switch
+    public static bool IsNothing(JsonNode? value) => value switch
     {
         null or JsonArray { Count: 0 } => true,
         JsonObject json => json.All(pair => IsNothing(pair.Value)),
@@ -159,6 +169,8 @@ internal sealed class JsonFields
         JsonValue one when one.TryGetValue(out double number) => number == 0,
         _ => false,
     };
+
+    private IEnumerable<JsonFields> WithNested() => _nested.SelectMany(static json => json.WithNested()).Prepend(this);
 
     private JsonFields Nested(JsonObject json, string path)
     {

@@ -3,9 +3,9 @@ using Cluster.Model.Specs;
 using Cluster.Model.States;
 using Cluster.Model.Volumes;
 
-namespace Cluster.DockerApi.Services;
+namespace Cluster.DockerFormat.Reading;
 
-internal static class MountReader
+public static class MountReader
 {
     public static Mount Read(JsonFields json)
     {

@@ -1,15 +1,13 @@
 using System.Globalization;
-using Cluster.DockerApi.Networks;
-using Cluster.DockerApi.Services;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 using Cluster.Model.Validation;
 using Cluster.Model.Volumes;
 
-namespace Cluster.DockerApi.Containers;
+namespace Cluster.DockerFormat.Reading;
 
 /// <summary>Reads a standalone container's settings from Docker's HostConfig.</summary>
-internal static class HostConfigReader
+public static class HostConfigReader
 {
     public static StandaloneSpec Apply(StandaloneSpec spec, JsonFields json)
     {

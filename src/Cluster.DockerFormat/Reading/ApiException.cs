@@ -1,7 +1,9 @@
-namespace Cluster.DockerApi.Http;
+using Cluster.Model;
+
+namespace Cluster.DockerFormat.Reading;
 
 /// <summary>A rejected request: its status, and a message that says what was rejected, why, and what to do.</summary>
-internal sealed class ApiException(int status, string message) : Exception(message)
+public sealed class ApiException(int status, string message) : Exception(message)
 {
     public int Status { get; } = status;
 
@@ -12,7 +14,7 @@ internal sealed class ApiException(int status, string message) : Exception(messa
     public static ApiException Unsupported(string message) => new(501, message);
 }
 
-internal static class ApiResults
+public static class ApiResults
 {
     public static T OrRefuse<T>(this Result<T> result) => result.Error is { } error ? throw ApiException.Invalid(error.Message) : result.Value;
 

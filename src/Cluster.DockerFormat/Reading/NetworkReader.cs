@@ -1,15 +1,16 @@
 using Cluster.Model.Addresses;
 using Cluster.Model.Specs;
 
-namespace Cluster.DockerApi.Networks;
+namespace Cluster.DockerFormat.Reading;
 
 /// <summary>Reads a network spec from Docker's format.</summary>
-internal static class NetworkReader
+public static class NetworkReader
 {
     /// <returns>The spec, and whether the network is local to this machine.</returns>
-    public static (NetworkSpec Spec, bool IsLocal) Read(JsonObject body)
+    public static (NetworkSpec Spec, bool IsLocal) Read(JsonObject body) => Read(new JsonFields(body));
+
+    public static (NetworkSpec Spec, bool IsLocal) Read(JsonFields json)
     {
-        JsonFields json = new(body);
         string name = json.Text("Name"), driver = json.Text("Driver");
         bool isLocal = driver is "" or "default" or NetworkJson.LocalDriver;
         if (driver != NetworkJson.Driver && !isLocal)

@@ -1,7 +1,7 @@
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 
-namespace Cluster.DockerApi.Services;
+namespace Cluster.DockerFormat.Reading;
 
 /// <summary>Reads a service's endpoint settings from Docker's EndpointSpec.</summary>
 internal static class EndpointReader

@@ -1,8 +1,9 @@
 using System.Text;
+using Cluster.Model;
 using Cluster.Model.Specs;
 using Cluster.Model.SystemCalls;
 
-namespace Cluster.DockerApi.Services;
+namespace Cluster.DockerFormat.Reading;
 
 /// <summary>Reads a container's access to its node from Docker's Privileges.</summary>
 internal static class PrivilegeReader

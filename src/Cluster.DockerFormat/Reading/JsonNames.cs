@@ -1,7 +1,7 @@
-namespace Cluster.DockerApi.Reading;
+namespace Cluster.DockerFormat.Reading;
 
 /// <summary>Finds the fields of a request by name in any case, as <see cref="JsonFields"/> reads them.</summary>
-internal static class JsonNames
+public static class JsonNames
 {
     /// <summary>Returns the name as the client spelled it, or null. Of several spellings the last one counts.</summary>
     public static string? SpellingOf(this JsonObject json, string name) =>

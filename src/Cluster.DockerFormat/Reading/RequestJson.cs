@@ -1,13 +1,13 @@
 using System.Text;
 using System.Text.Json;
 
-namespace Cluster.DockerApi.Reading;
+namespace Cluster.DockerFormat.Reading;
 
 /// <summary>
 /// Parses a client's JSON. .NET's reader detects duplicate names and invalid strings only when they are accessed; this
 /// class rejects them up front.
 /// </summary>
-internal static class RequestJson
+public static class RequestJson
 {
     private static readonly JsonDocumentOptions Options = new() { AllowDuplicateProperties = false };
 

@@ -3,15 +3,16 @@ using Cluster.Model.Scaling;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 
-namespace Cluster.DockerApi.Services;
+namespace Cluster.DockerFormat.Reading;
 
 /// <summary>Reads a service spec from Docker's format, which <see cref="ServiceJson"/> writes.</summary>
-internal static class ServiceReader
+public static class ServiceReader
 {
     /// <param name="present">The count of a service with a range of replicas, if the body gives none.</param>
-    public static ServiceSpec Read(JsonObject body, int present = 1)
+    public static ServiceSpec Read(JsonObject body, int present = 1) => Read(new JsonFields(body), present);
+
+    public static ServiceSpec Read(JsonFields json, int present = 1)
     {
-        JsonFields json = new(body);
         JsonFields template = json.Object("TaskTemplate");
         template.Only("Runtime", "container");
         JsonFields mode = json.Object("Mode");
@@ -152,7 +153,7 @@ internal static class ServiceReader
         Pause = json.Span("Pause"),
     };
 
-    /// <summary>The built-in networks have names in place of ids (<see cref="Networks.NodeNetworks"/>).</summary>
+    /// <summary>The built-in networks have names in place of ids (<see cref="NodeNetworks"/>).</summary>
     private static ServiceSpec WithNetworks(ServiceSpec spec, IReadOnlyList<JsonFields> attachments)
     {
         List<NetworkAttachment> networks = [];
@@ -160,7 +161,7 @@ internal static class ServiceReader
         {
             string target = attachment.Text("Target");
             ValueList<string> aliases = attachment.Texts("Aliases");
-            if (Networks.NodeNetworks.ModeOf(target) is { } mode) spec = spec with { Network = mode };
+            if (NodeNetworks.ModeOf(target) is { } mode) spec = spec with { Network = mode };
             else networks.Add(new NetworkAttachment(target, default, aliases));
         }
 

@@ -1,13 +1,13 @@
 using Cluster.Model.Addresses;
 using Cluster.Model.Specs;
 
-namespace Cluster.DockerApi.Networks;
+namespace Cluster.DockerFormat.Reading;
 
 /// <summary>
 /// The built-in networks of every node. Docker clients look them up before creating a service with <c>--network
 /// host</c>. They have no records, and their names are their ids.
 /// </summary>
-internal static class NodeNetworks
+public static class NodeNetworks
 {
     public static IEnumerable<string> Names => Enum.GetValues<NetworkMode>().Select(NameOf);
 

@@ -1,11 +1,11 @@
 using Cluster.Model.Specs;
 
-namespace Cluster.DockerApi.Containers;
+namespace Cluster.DockerFormat.Reading;
 
 /// <summary>
 /// Container fields that Docker clients may set but Cluster does not support, each with its alternative.
 /// </summary>
-internal static class UnsupportedContainerFields
+public static class UnsupportedContainerFields
 {
     private const string OfWindows = "it is for Windows containers";
 

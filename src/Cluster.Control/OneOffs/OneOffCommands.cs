@@ -199,6 +199,5 @@ public static class OneOffCommands
     private static string VariableName(string entry) => entry.Split('=', 2)[0];
 
     /// <summary>A value from the command line is data, even if it looks like a placeholder.</summary>
-    private static string Literal(string entry) =>
-        entry.Replace(TextRules.Placeholder, "{{\"{{\"}}", StringComparison.Ordinal);
+    private static string Literal(string entry) => TextRules.EscapePlaceholders(entry);
 }

@@ -67,8 +67,8 @@ internal sealed class SecretRoutes(NodeConnection node, SecretKind kind)
             Kind = kind.ToProto(),
             Name = json.Text("Name"),
             Labels = { json.Map("Labels").Items },
-            Content = Content(json) ?? ByteString.Empty,
-            Template = IsTemplate(json.Object("Templating")),
+            Content = SecretReader.Content(json) ?? ByteString.Empty,
+            Template = SecretReader.IsTemplate(json.Object("Templating")),
         };
         json.RefuseRest();
         CreateFileRequest request = new() { Spec = spec };
@@ -84,13 +84,13 @@ internal sealed class SecretRoutes(NodeConnection node, SecretKind kind)
         SecretRecord file = await GetAsync(call["id"], call.Ct);
         if (json.Text("Name") is { Length: > 0 } name && name != file.Name)
             throw ApiException.Invalid($"only updates to Labels are allowed, and of Data: a {_noun} keeps its name");
-        if (IsTemplate(json.Object("Templating")) && !file.IsTemplate)
+        if (SecretReader.IsTemplate(json.Object("Templating")) && !file.IsTemplate)
             throw ApiException.Invalid($"Templating: {_noun} {file.Name} was created without it: create another one");
         UpdateFileRequest request = new()
         {
             Kind = kind.ToProto(), FileId = file.Id.ToString(), Version = version, Labels = { json.Map("Labels").Items },
         };
-        if (Content(json) is { } content) request.Content = content;
+        if (SecretReader.Content(json) is { } content) request.Content = content;
         json.RefuseRest();
         await node.ChangeAsync(id => node.Control.UpdateFileAsync(new UpdateFileRequest(request) { RequestId = id }, node.Soon(call.Ct)), call.Ct);
         await call.DoneAsync();
@@ -111,24 +111,4 @@ internal sealed class SecretRoutes(NodeConnection node, SecretKind kind)
     }
 
     private Task<SecretRecord> GetAsync(string file, CancellationToken ct) => node.GetFileAsync(kind, file, ct);
-
-    /// <summary>Returns null if the value is not given.</summary>
-    private static ByteString? Content(JsonFields json)
-    {
-        if (!json.Has("Data")) return null;
-        try
-        {
-            return ByteString.FromBase64(json.Text("Data"));
-        }
-        catch (FormatException)
-        {
-            throw json.Wrong("Data", "base64-encoded content");
-        }
-    }
-
-    private static bool IsTemplate(JsonFields json)
-    {
-        json.Only("Name", Model.Specs.SecretSpec.TemplateDriver);
-        return json.Text("Name").Length > 0;
-    }
 }

@@ -16,8 +16,10 @@ public static class AttachmentReader
     public static NetworkAddress ReadAddress(JsonFields json)
     {
         JsonFields chosen = json.Object("IPAMConfig");
-        string ipv4 = chosen.Text("IPv4Address"), ipv6 = chosen.Text("IPv6Address");
-        return NetworkAddress.TryParse(ipv6.Length > 0 ? ipv6 : ipv4, out NetworkAddress address) ? address
+        string ipv4 = chosen.Text("IPv4Address"),
+            ipv6 = chosen.Text("IPv6Address");
+        return NetworkAddress.TryParse(ipv6.Length > 0 ? ipv6 : ipv4, out NetworkAddress address)
+            ? address
             : throw chosen.Wrong("IPv4Address", "an IP address");
     }
 
@@ -25,7 +27,8 @@ public static class AttachmentReader
     public static void PassFacts(JsonFields json)
     {
         string mac = json.Text("MacAddress");
-        bool isDerived = mac == NetworkJson.MacAddressOf(json.Text("IPAddress"))
+        bool isDerived =
+            mac == NetworkJson.MacAddressOf(json.Text("IPAddress"))
             || mac == NetworkJson.MacAddressOf(json.Object("IPAMConfig").Text("IPv4Address"));
         if (!isDerived)
             json.Refuse("MacAddress", "it is derived from the container's address, which --ip sets");

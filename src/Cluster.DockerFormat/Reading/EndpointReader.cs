@@ -4,13 +4,15 @@ using Cluster.Model.States;
 namespace Cluster.DockerFormat.Reading;
 
 /// <summary>Reads a service's endpoint settings from Docker's EndpointSpec.</summary>
-internal static class EndpointReader
+public static class EndpointReader
 {
     public static ServiceSpec Apply(ServiceSpec spec, JsonFields json) => spec with
     {
         EndpointMode = json.Text("Mode") is { Length: > 0 } mode ? PolicyNames.ParseEndpointMode(mode).OrRefuse() : EndpointMode.Vip,
-        Ports = [.. json.Objects("Ports").Select(Port)],
+        Ports = PortsOf(json),
     };
+
+    public static ValueList<PortSpec> PortsOf(JsonFields json) => [.. json.Objects("Ports").Select(Port)];
 
     private static PortSpec Port(JsonFields json) => new(
         json.Text("Protocol").ToLowerInvariant() switch

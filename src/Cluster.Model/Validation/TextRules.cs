@@ -54,6 +54,9 @@ public static class TextRules
     public static bool IsAbsolutePath(string path) =>
         path.Length is > 0 and <= 4096 && path[0] == '/' && !HasControlCharacter(path) && path.Split('/').All(part => part is not ("." or ".."));
 
+    /// <summary>Returns a template that expands to exactly this text.</summary>
+    public static string EscapePlaceholders(string text) => text.Replace(Placeholder, "{{\"{{\"}}", StringComparison.Ordinal);
+
     public static bool HasControlCharacter(string text) => text.Any(char.IsControl);
 
     public static ClusterError? Labels(string what, Labels labels)

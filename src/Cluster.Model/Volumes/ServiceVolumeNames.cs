@@ -34,11 +34,15 @@ public sealed class ServiceVolumeNames
         {
             IEnumerable<string> patterns = service
                 .Spec.Container.Mounts.Where(static mount => mount is { Type: MountType.Volume, Source.Length: > 0 })
-                .SelectMany(mount => PatternsOf(mount.Source, service))
+                .SelectMany(mount => PatternsOf(mount.Source, service.Spec, service.Id))
                 .Distinct(StringComparer.Ordinal);
             _patterns.AddRange(patterns.Select(pattern => new ServicePattern(service.Spec.Name, pattern)));
         }
     }
+
+    /// <summary>Whether a mount's source names the volume, for a service that has no id yet.</summary>
+    public static bool Names(ServiceSpec spec, string source, string volume) =>
+        PatternsOf(source, spec, id: default).Any(pattern => Matches(pattern, volume));
 
     /// <summary>Returns the names of the services that name the volume, sorted and joined by commas.</summary>
     public string ServicesOf(string volume) =>
@@ -51,7 +55,7 @@ public sealed class ServiceVolumeNames
                 .Order(StringComparer.Ordinal)
         );
 
-    private static IEnumerable<string> PatternsOf(string source, ServiceRecord service)
+    private static IEnumerable<string> PatternsOf(string source, ServiceSpec spec, ServiceId id)
     {
         if (!source.Contains(TextRules.Placeholder, StringComparison.Ordinal))
         {
@@ -64,14 +68,13 @@ public sealed class ServiceVolumeNames
             yield break;
         }
 
-        ServiceSpec spec = service.Spec;
         IEnumerable<int> slots = spec.Mode.IsGlobal() ? [0] : Enumerable.Range(1, FirstSlots).Append(AnySlot);
         foreach (int slot in slots)
         {
             PlaceholderValues values = new(
                 NoTask,
                 slot,
-                service.Id,
+                id,
                 spec.Name,
                 spec.Labels,
                 AnyNode,

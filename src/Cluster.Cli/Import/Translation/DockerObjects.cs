@@ -23,9 +23,13 @@ internal sealed record DockerObjects
     /// <summary>The images of Compose's containers.</summary>
     public IReadOnlyList<JsonObject> Images { get; init; } = [];
 
-    /// <summary>The sizes in bytes of those sources of Compose's bind mounts that are regular files, by path.</summary>
-    public IReadOnlyDictionary<string, long> FileSizes { get; init; } = new Dictionary<string, long>();
+    /// <summary>Those sources of Compose's bind mounts that are regular files, by path.</summary>
+    public IReadOnlyDictionary<string, HostFile> HostFiles { get; init; } = new Dictionary<string, HostFile>();
 
     /// <summary>The Swarm's <c>DefaultAddrPool</c>. Empty means Docker's default.</summary>
     public IReadOnlyList<string> AddressPools { get; init; } = [];
 }
+
+/// <param name="Size">In bytes.</param>
+/// <param name="Mode">Permission bits.</param>
+internal sealed record HostFile(long Size, int Uid, int Gid, int Mode);

@@ -1,0 +1,96 @@
+#!/usr/bin/env bash
+# Imports the shop from the Swarm on a and b into the cluster on c and d, and kills the import at each step. Needs CLUSTER_PROGRAMS.
+# shellcheck source=tests/Cluster.LabTests/Import/shop.sh
+source "${0%/*}/shop.sh"
+import=(cluster import ssh://a shop --map a=c --map b=d --sudo-password-file "$work/shared/password")
+steps=(
+    'labeling nodes' 'creating networks' 'creating configs' 'creating secrets' 'copying images' 'copying volumes'
+    'stopping the old services' 'copying the last changes' 'starting the new services' 'waiting for the new services'
+)
+
+# kill_at STEP: on a busy machine the import may get further, even to its end. The next one then skips steps.
+kill_at() {
+    local line importing status=0
+    "${import[@]}" --yes >lines 2> >(tee -a import.log >&2) &
+    importing=$!
+    while read -r line; do
+        [[ $line != "shop: $1" ]] || kill -KILL $importing 2>/dev/null || true
+        echo "$line" >>import.log
+    done <lines
+    wait $importing || status=$?
+    ((status == 0 || status == 137)) || fail "the import failed before '$1': $(tail -n 30 import.log)"
+}
+
+# The source's objects and specs, which an import that is undone must leave as they were.
+swarm_state() {
+    on a 'for kind in service network secret config; do docker $kind ls --quiet | sort; done
+        docker service inspect --format "{{json .Spec}}" shop_db shop_web'
+    on b 'docker volume ls --quiet'
+}
+
+step "making the Swarm and the cluster"
+make_docker_host a 1
+make_docker_host b 2
+make_swarm a b
+deploy_shop a b
+make_disk_host c 3
+make_disk_host d 4
+make_cluster c d
+mkfifo lines
+before=$(swarm_state)
+start_writer a
+
+step "the plan changes nothing"
+"${import[@]}" --dry-run | tee import.log
+for name in shop_web shop_db shop_data db_password greeting proxy shop/web:1 db=true; do
+    grep -qF "$name" import.log || fail "the plan does not name $name"
+done
+refused --yes "${import[@]}" </dev/null
+refused nosuch "${import[@]}" nosuch --yes
+for kind in service secret config volume; do expect '' cluster $kind ls --quiet; done
+
+for name in "${steps[@]}"; do
+    step "killed at '$name', and undone"
+    kill_at "$name"
+    grep -qxF "shop: $name" import.log || fail "the import has no step '$name'"
+    "${import[@]}" --undo --yes 2>&1 | tee -a import.log
+    takes_writes a
+    has_all_rows a
+    expect '' cluster service ls --quiet
+    diff <(echo "$before") <(swarm_state) || fail "the Swarm has changed"
+done
+
+# From here on both sides get writes, so rows are also lost if both ever run at once.
+stop_writer
+start_writer a c
+for name in "${steps[@]}"; do
+    step "resumed, and killed at '$name'"
+    kill_at "$name"
+done
+
+step "the last resume keeps what the new stack has written"
+takes_writes c
+"${import[@]}" --yes 2>&1 | tee -a import.log
+has_all_rows c
+expect 'Welcome to the shop' get c /
+expect d cluster service ps shop_db --filter desired-state=running --format '{{.Node}}'
+expect '' on a 'docker ps --quiet'
+expect '' on b 'docker ps --quiet'
+
+step "a finished import is not repeated"
+tasks=$(cluster stack ps shop --quiet)
+[[ $("${import[@]}" --yes) == *'shop: already imported'* ]] || fail "the import does not know that it has finished"
+[[ $(cluster stack ps shop --quiet) == "$tasks" ]] || fail "it has replaced tasks"
+
+step "the original file deploys onto the imported stack"
+cluster stack deploy --quiet -c "$work/shared/shop/stack.yml" shop
+takes_writes c
+has_all_rows c
+
+step "the secret is on no disk and in no log"
+stop_writer
+cmp <(cluster task exec shop_db.1 cat /run/secrets/db_password) <<<"$secret"
+found=$(grep -rlsF -D skip -e "$secret" -e "$(printf %s "$secret" | base64)" \
+    "$disk" "$work"/?/{upper,console} "$work"/{home,ssh.log}) || true
+[[ -z $found ]] || fail "the secret is in $found"
+step "done"

@@ -3,6 +3,7 @@ using Cluster.Benchmarks.Control;
 using Cluster.Benchmarks.Create;
 using Cluster.Benchmarks.Docker;
 using Cluster.Benchmarks.Fleet;
+using Cluster.Benchmarks.Import;
 using Cluster.Benchmarks.Kills;
 using Cluster.Benchmarks.Labs;
 using Cluster.Benchmarks.Limits;
@@ -33,6 +34,7 @@ internal static class Program
         ("raftlog", RaftLogBenchmark.RunAsync),
         ("raft", QuorumBenchmark.RunAsync),
         ("docker", DockerBenchmark.RunAsync),
+        ("import", ImportBenchmark.RunAsync),
         ("create", CreateBenchmark.RunAsync),
         ("kills", KillBenchmark.RunAsync),
         ("lab", LabBenchmark.RunAsync),

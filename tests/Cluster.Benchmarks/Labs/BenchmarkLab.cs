@@ -102,18 +102,21 @@ internal sealed class BenchmarkLab : IAsyncDisposable
         RunAsync(["exec", "m1", "env", .. variables, Path.Combine(Top, "tests", "Cluster.Benchmarks", script)], ct);
 
     /// <summary>Runs the lab's script with the lab's name, and returns its output.</summary>
-    public async Task<string> RunAsync(string[] arguments, CancellationToken ct)
+    public Task<string> RunAsync(string[] arguments, CancellationToken ct) => RunProgramAsync(_script, ["--name", Name, .. arguments], ct);
+
+    /// <summary>Runs a script of the clone on this machine, and returns its output.</summary>
+    public static async Task<string> RunProgramAsync(string script, string[] arguments, CancellationToken ct)
     {
-        var start = new ProcessStartInfo(Path.Combine(Top, _script), ["--name", Name, .. arguments])
+        var start = new ProcessStartInfo(Path.Combine(FindTop(), script), arguments)
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
-        using Process process = Process.Start(start) ?? throw new InvalidOperationException($"{_script} did not start");
+        using Process process = Process.Start(start) ?? throw new InvalidOperationException($"{script} did not start");
         Task<string> output = process.StandardOutput.ReadToEndAsync(ct);
         Task<string> errors = process.StandardError.ReadToEndAsync(ct);
         await process.WaitForExitAsync(ct);
-        if (process.ExitCode != 0) throw new InvalidOperationException($"{_script} {string.Join(' ', arguments)} failed:\n{await errors}");
+        if (process.ExitCode != 0) throw new InvalidOperationException($"{script} {string.Join(' ', arguments)} failed:\n{await errors}");
         return await output;
     }
 }

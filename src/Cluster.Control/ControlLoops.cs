@@ -67,6 +67,7 @@ public sealed class ControlLoops
             new(new CsiVolumeLoop(), 0.97),
             new(new TaskReaper(_caches), 1.0),
             new(new SecretRevisionLoop(), 1.0),
+            new(new Clones.CloneExpiryLoop(), 1.0),
             new(new StackPresenceLoop(), 1.0),
             new(new StackLoop(), 1.0),
             new(new FirstResponseLoop(), 1.0),

@@ -119,7 +119,10 @@ public sealed partial class ManagerRole
         ExecBroker execBroker = new(_control, sessions, ids, options.TimeProvider);
         NodeExec nodeExec = new(execBroker, _control.Committed, _channels, options.NodeId, options.TimeProvider);
         VolumeDataService volumeData = new(
-            nodeExec, _control.Committed, authorizer, options.NodeId, options.TimeProvider, audit, options.Loggers.CreateLogger<VolumeDataService>());
+            nodeExec, _control.Committed, authorizer, options.NodeId, options.TimeProvider, audit, options.Loggers.CreateLogger<VolumeDataService>())
+        {
+            ReadLatestAsync = _control.ReadForUserAsync,
+        };
         ControlService control = new(
             _control, _raft, authorizer, issuer, problems,
             new ImageResolver(options.FindImageAsync, new ImagePlatformFinder(options.FindPlatformsAsync), options.TimeProvider, _newestImages),
@@ -144,6 +147,7 @@ public sealed partial class ManagerRole
             _control, new Problems.LeaderSignals(_raft, _sites, _control.Committed, options.TimeProvider),
             new Problems.NodeSampler(new NodeQuestions(nodeExec.ReadAsync, options.TimeProvider), _control.Committed, options.TimeProvider),
             options.TimeProvider, options.Loggers.CreateLogger<Problems.ProblemRunner>());
+        _clones = new(_control, nodeExec, volumeData, options.TimeProvider, options.Loggers.CreateLogger<Clones.CloneVolumeRemover>());
         _csi = new CsiCallRunner(_control, nodeExec, options.TimeProvider, options.Loggers.CreateLogger<CsiCallRunner>());
         _git = new GitSyncRunner(_control, options.Git, options.NodeId, ids, options.TimeProvider, options.Loggers.CreateLogger<GitSyncRunner>());
         _webhooks = new GitWebhooks(_control, _git, leader);
@@ -178,6 +182,7 @@ public sealed partial class ManagerRole
                 Alerting.BindService(new AlertingService(_control, _alerts, authorizer, ids)),
                 Logins.BindService(new Login.LoginsService(new(_control, issuer, options.TimeProvider), authorizer, audit)),
                 CsiVolumes.BindService(new CsiVolumesService(_control, authorizer, ids)),
+                V1.Clones.BindService(new Clones.ClonesService(_control, authorizer, ids)),
                 GitStacks.BindService(new GitStacksService(_control, _git, authorizer, ids)),
                 V1.Identities.BindService(new IdentitiesService(_control, authorizer, identityWriter, options.TimeProvider)),
                 V1.Audit.BindService(new AuditService(_control, auditWriter, options.TimeProvider)),

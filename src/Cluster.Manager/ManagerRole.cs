@@ -41,6 +41,7 @@ public sealed partial class ManagerRole : IAsyncDisposable
     private readonly MembershipReconciler _membership;
     private readonly Alerts.AlertRunner _alerts;
     private readonly CsiCallRunner _csi;
+    private readonly Clones.CloneVolumeRemover _clones;
     private readonly GitSyncRunner _git;
     private readonly GitWebhooks _webhooks;
     private readonly Login.DashboardRouteService _dashboardRoute;
@@ -183,6 +184,7 @@ public sealed partial class ManagerRole : IAsyncDisposable
             _raft.RunAsync(together.Token),
             Task.Run(() => _membership.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => _alerts.RunAsync(together.Token), CancellationToken.None),
+            Task.Run(() => _clones.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => _csi.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => _git.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => _images.RunAsync(together.Token), CancellationToken.None),

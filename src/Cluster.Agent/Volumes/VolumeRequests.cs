@@ -44,6 +44,7 @@ public sealed class VolumeRequests(IVolumeStore volumes, IVolumeFiles files, Sta
             V1.VolumeAction.Restore when request.NewVolume.Length > 0 =>
                 files.RestoreAsNewAsync(volume, request.Snapshot, request.NewVolume, ct),
             V1.VolumeAction.Restore => RestoreAsync(request, ct),
+            V1.VolumeAction.Clone => files.CloneAsync(volume, request.NewVolume, Labels.From(request.Labels), ct),
             V1.VolumeAction.Save => SendAsync(client, archive => files.SaveAsync(volume, snapshot, archive, ct), ct),
             V1.VolumeAction.Load => ReceiveAsync(client, archive => files.LoadAsync(volume, archive, ct), ct),
             V1.VolumeAction.Find => files.UseAsync(volume, snapshot, tree => tree.Find(request.Path) is { } found

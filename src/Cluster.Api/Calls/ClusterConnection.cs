@@ -37,6 +37,8 @@ public abstract class ClusterConnection(TimeProvider time, IIdSource ids) : IDis
 
     public GitStacks.GitStacksClient Git => new(Channel);
 
+    public Clones.ClonesClient Clones => new(Channel);
+
     public Managers.ManagersClient Managers => new(Channel);
 
     public Exec.ExecClient Exec => new(Channel);

@@ -11,6 +11,7 @@ public static class StackCodec
         Removing = model.Removing,
         Revision = model.Revision == RevisionStamp.None ? null : model.Revision.ToProto(),
         LeavingNetworkIds = { model.Leaving.Select(static id => id.ToString()) },
+        CloneInfo = model.CloneInfo?.ToProto(),
         Release = model.Release?.ToProto(),
         Git = model.Git?.ToProto(),
     };
@@ -23,6 +24,7 @@ public static class StackCodec
         Removing = proto.Removing,
         Revision = FieldReader.OrDefault(proto.Revision, "revision", RevisionCodec.ToModel, RevisionStamp.None),
         Leaving = proto.LeavingNetworkIds.Select(static id => FieldReader.RequiredId<NetworkId>(id, "leaving_network_ids")).ToValueList(),
+        CloneInfo = proto.CloneInfo?.ToModel(),
         Release = proto.Release?.ToModel(),
         Git = proto.Git?.ToModel(),
     };

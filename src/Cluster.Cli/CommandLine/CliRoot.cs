@@ -69,6 +69,7 @@ internal sealed class CliRoot(CliContext context, string? typedWord)
         Noun("stack", "Manage stacks: services deployed together from a Compose file", () =>
         [
             new StackDeployCommand(context), new StackConfigCommand(context), new StackListCommand(context), new StackTasksCommand(context),
+            new Clones.StackCloneCommand(context),
             new StackServicesCommand(context), HistoryCommand.OfStacks(context), DifferenceCommand.OfStacks(context),
             new StackLogsCommand(context), new StackRollbackCommand(context), new StackExportCommand(context), new StackRemoveCommand(context),
             Group(

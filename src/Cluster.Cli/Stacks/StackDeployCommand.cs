@@ -117,7 +117,7 @@ internal sealed class StackDeployCommand : CliCommand
     {
         file = file with { Stack = await TraefikStacks.WithoutTraefikAsync(daemon, Context, file.Stack!, flags.GetValue(_stopTraefik), ct) };
         Dictionary<string, string> built = await BuildAsync(file, prunes, flags, daemon, ct);
-        StackSpec spec = await PinAsync(file, built, flags.GetValue(_resolveImage), daemon, ct);
+        StackSpec spec = await PinAsync(Context, file, built, flags.GetValue(_resolveImage), daemon, ct);
         DeployStackRequest request = new() { Spec = spec.ToProto(), Prune = prunes, DryRun = flags.GetValue(_dryRun) };
         request.GitAttempt = flags.GetValue(_gitAttempt);
         if (request.GitAttempt != 0) GitCheckout.RequireDigests(spec);
@@ -205,7 +205,7 @@ internal sealed class StackDeployCommand : CliCommand
         return images;
     }
 
-    private static string FamiliarOf(ComposeBuild build) => ImageReference.Parse(build.Image).Value.Familiar;
+    public static string FamiliarOf(ComposeBuild build) => ImageReference.Parse(build.Image).Value.Familiar;
 
     private static Task<DeployStackResponse> DeployAsync(
         DeployStackRequest request, DaemonConnection daemon, CancellationToken ct) =>
@@ -216,8 +216,8 @@ internal sealed class StackDeployCommand : CliCommand
     /// <summary>
     /// A built image always gets its digest. No registry is asked for a name that only a build gives.
     /// </summary>
-    private async Task<StackSpec> PinAsync(
-        ComposeResult file, Dictionary<string, string> built, string? resolve, DaemonConnection daemon,
+    public static async Task<StackSpec> PinAsync(
+        CliContext context, ComposeResult file, Dictionary<string, string> built, string? resolve, DaemonConnection daemon,
         CancellationToken ct)
     {
         StackSpec spec = file.Stack!;
@@ -230,7 +230,7 @@ internal sealed class StackDeployCommand : CliCommand
         if (asked.Count == 0) return spec;
         IReadOnlyDictionary<string, PinnedImage> found =
             await ImagePins.GetAsync(
-                daemon, Context.Error.WriteLine, asked.Values, preferKnown: resolve is "changed", ct);
+                daemon, context.Error.WriteLine, asked.Values, preferKnown: resolve is "changed", ct);
         Dictionary<string, PinnedImage> pins = asked.ToDictionary(static pair => pair.Key, pair => found[pair.Value]);
         return spec with { Services = [.. spec.Services.Select(service => service.WithImages(pins))] };
     }

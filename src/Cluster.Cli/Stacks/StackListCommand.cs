@@ -1,4 +1,5 @@
 using Cluster.Api.V1;
+using Cluster.Cli.Clones;
 using GitSync = Cluster.Model.Git.GitSync;
 
 namespace Cluster.Cli.Stacks;
@@ -22,17 +23,20 @@ internal sealed class StackListCommand : CliCommand
         IReadOnlyList<StackSummary> stacks = await daemon.ListStacksAsync(ct);
         string? format = flags.GetValue(_format);
 
-        // The table and the JSON of a cluster that does not use Git stay as scripts know them.
+        // The table and the JSON of a cluster without Git and clones stay as scripts know them.
         bool usesGit = stacks.Any(static row => row.Stack.Git is not null);
+        bool hasClones = stacks.Any(static row => row.Stack.CloneInfo is not null);
         IEnumerable<JsonObject> rows = stacks.OrderBy(row => row.Stack.Name, StringComparer.Ordinal)
-            .Select(row => ToJson(row, withGit: usesGit || format != "json"));
-        ListFormat list = new(Columns, usesGit ? Template + "\t{{.Git}}\t{{.Commit}}\t{{.LastSync}}" : Template);
+            .Select(row => ToJson(row, withGit: usesGit || format != "json", withClones: hasClones || format != "json"));
+        string template = usesGit ? Template + "\t{{.Git}}\t{{.Commit}}\t{{.LastSync}}" : Template;
+        ListFormat list = new([.. Columns, .. CloneColumns.All], hasClones ? template + CloneColumns.Template : template);
         await list.WriteAsync(Output, format, quiet: false, rows);
     }
 
-    private JsonObject ToJson(StackSummary row, bool withGit)
+    private JsonObject ToJson(StackSummary row, bool withGit, bool withClones)
     {
         JsonObject json = new() { ["Name"] = row.Stack.Name, ["Services"] = row.Services };
+        if (withClones) CloneColumns.AddTo(json, row.Stack);
         if (!withGit) return json;
         GitSync? git = row.Stack.Git?.ToModel();
         json["Git"] = git?.State ?? "";

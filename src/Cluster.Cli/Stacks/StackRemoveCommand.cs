@@ -13,7 +13,7 @@ internal sealed class StackRemoveCommand : CliCommand
     private readonly Argument<string[]> _stacks;
 
     public StackRemoveCommand(CliContext context)
-        : base(context, "rm", "Remove stacks: their services, networks, secrets and configs; volumes stay", "remove", "down")
+        : base(context, "rm", "Remove stacks: their services, networks, secrets and configs; volumes stay, except a clone's", "remove", "down")
     {
         _detach = Switch("--detach", "Do not wait until everything is removed", "-d");
         Add(_timeout);
@@ -35,11 +35,15 @@ internal sealed class StackRemoveCommand : CliCommand
             removed.Add(stack);
         }
 
+        Task WaitUntilGoneAsync(Stack stack, CancellationToken ending) => stack.CloneInfo is null
+            ? Removal.WaitUntilGoneAsync(Context, () => daemon.GetStackAsync(stack.Id, ending), ending)
+            : Clones.CloneRemoval.WaitAsync(Context, daemon, stack, ending);
+
         async Task WaitAsync(CancellationToken ending)
         {
             foreach (Stack stack in removed)
             {
-                if (!flags.GetValue(_detach)) await Removal.WaitUntilGoneAsync(Context, () => daemon.GetStackAsync(stack.Id, ending), ending);
+                if (!flags.GetValue(_detach)) await WaitUntilGoneAsync(stack, ending);
                 await Output.WriteLineAsync(stack.Name);
             }
         }

@@ -19,6 +19,7 @@ public static class RecoveryCommands
         bool isFromBackup = transaction.GetNode(survivor.Id) is null;
         if (isFromBackup) Git.GitSourceCommands.PauseAfterRestore(transaction);
         if (isFromBackup) Alerts.ReceiverCommands.PauseAfterRestore(transaction);
+        if (isFromBackup) Clones.CloneCleanup.RemoveAfterRestore(transaction);
         foreach (NodeRecord node in transaction.Nodes.ToList())
         {
             if (node.Id != survivor.Id && (node.Manager is not null || node.Spec.Role == NodeRole.Manager))

@@ -15,7 +15,16 @@ namespace Cluster.Control.Api;
 internal static class ServiceChecks
 {
     /// <summary>Returns the spec as it will be stored, with the ids of the objects that it refers to.</summary>
-    public static Result<ServiceSpec> Accept(WorkingTransaction view, ServiceSpec spec) =>
+    public static Result<ServiceSpec> Accept(WorkingTransaction view, ServiceSpec spec)
+    {
+        Result<ServiceSpec> bound = CheckAndBind(view, spec);
+        Result<ServiceSpec> admitted = bound.Error ?? Clones.CloneGuard.Admit(view, bound.Value);
+        bool isRewritten = admitted.IsOk && !ReferenceEquals(admitted.Value, bound.Value);
+        return isRewritten ? CheckAndBind(view, admitted.Value) : admitted;
+    }
+
+    /// <summary>The same without the rules for clones. A one-off task inherits the isolation of its service.</summary>
+    public static Result<ServiceSpec> CheckAndBind(WorkingTransaction view, ServiceSpec spec) =>
         (ServiceSpecValidator.Validate(spec)
             ?? (spec.Container.OneOff is null ? null : OneOffIsFixed(spec))
             ?? SecretVariables(view, spec)

@@ -29,7 +29,7 @@ public static class StackCommands
     {
         if (commit.Length > StackRelease.MaxCommitLength || !commit.All(char.IsAsciiHexDigit))
             return ClusterError.Invalid($"commit: must be a Git commit's hash of up to {StackRelease.MaxCommitLength} hexadecimal digits");
-        return Apply(transaction, spec, prune, ids, commit, restored: 0);
+        return Clones.CloneGuard.Deploy(transaction, spec, admitted => Apply(transaction, admitted, prune, ids, commit, restored: 0));
     }
 
     /// <summary>Restores an earlier revision of the stack, removing objects added since.</summary>

@@ -253,7 +253,11 @@ internal sealed class StackDeployer(WorkingTransaction transaction, StackSpec sp
 /// <summary>The result of a stack deployment.</summary>
 /// <param name="Changes">The changes in the order in which they were made; empty if everything already matched the
 /// spec.</param>
-public sealed record StackDeployment(StackRecord Stack, IReadOnlyList<StackChange> Changes);
+public sealed record StackDeployment(StackRecord Stack, IReadOnlyList<StackChange> Changes)
+{
+    /// <summary>What the isolation of a clone has left out.</summary>
+    public IReadOnlyList<string> Notes { get; init; } = [];
+}
 
 public readonly record struct StackChange(StackAction Action, StackMember Member, string Name);
 

@@ -94,6 +94,7 @@ public static class ChangeAudit
     private static ChangedObject? Describe(Change change) =>
         change.Row switch
         {
+            StackRecord { CloneInfo: { } clone } stack => new("stack", stack.Name, FactsOf(clone)),
             StackRecord stack => new("stack", stack.Name),
             ServiceRecord service => new(
                 "service",
@@ -125,6 +126,14 @@ public static class ChangeAudit
             Changed("replicas", before?.Spec.Replicas, service.Spec.Replicas)
         );
     }
+
+    private static string FactsOf(Model.Clones.CloneInfo clone) =>
+        Join([
+            clone.IsFromBackup ? "clone of a backup" : $"clone of {clone.Source}",
+            clone.Allowances.Outbound ? "outbound access" : "",
+            .. clone.Allowances.Networks.Concat(clone.Allowances.Binds).Select(static name => $"allows {name}"),
+            .. clone.Routes.Select(static own => $"route {own.Route.Host}"),
+        ]);
 
     private static string FactsOf(NodeRecord node, NodeRecord? before) =>
         Join(

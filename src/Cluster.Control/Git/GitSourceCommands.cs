@@ -46,6 +46,13 @@ public static class GitSourceCommands
                 Name = name,
                 Revision = new RevisionStamp(0, transaction.Now, transaction.Actor),
             };
+        if (stack.CloneInfo is not null)
+        {
+            return ClusterError.FailedPrecondition(
+                $"stack {name} is a clone, and cannot follow Git: deploy a file onto it"
+            );
+        }
+
         if (stack.Removing)
         {
             return ClusterError.FailedPrecondition(

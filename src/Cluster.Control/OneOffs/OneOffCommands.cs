@@ -54,7 +54,7 @@ public static class OneOffCommands
 
         int slot = SlotOf(transaction, service);
         ServiceId id = new(ids.Next());
-        Result<ServiceSpec> accepted = ServiceChecks.Accept(transaction, JobOf(service, slot, request, id));
+        Result<ServiceSpec> accepted = ServiceChecks.CheckAndBind(transaction, JobOf(service, slot, request, id));
         if (!accepted.IsOk)
         {
             return accepted.Error!;

@@ -81,13 +81,17 @@ internal static class Migrations
     }
 
     /// <summary>Returns the migration with its spec kept, but with nothing left to run or to wait for.</summary>
-    public static ServiceRecord Skip(WorkingTransaction transaction, ServiceRecord migration) =>
+    public static ServiceRecord Skip(
+        WorkingTransaction transaction,
+        ServiceRecord migration,
+        string reason = SkipReason
+    ) =>
         migration with
         {
             IsRunSkipped = true,
             Gate = null,
             Update = null,
-            Job = migration.Job is { } job ? JobHistory.CallOff(transaction, job, SkipReason) : null,
+            Job = migration.Job is { } job ? JobHistory.CallOff(transaction, job, reason) : null,
         };
 
     /// <summary>

@@ -79,7 +79,7 @@ internal sealed class StackLoop : IControlLoop
             else if (!TryDelete(file, context)) return false;
         }
 
-        if (!isEmpty) return true;
+        if (!isEmpty || stack.CloneInfo is { AreVolumesDeleted: false }) return true;
         if (!context.MayStart(1 + RevisionHistory.Kept)) return false;
         RevisionHistory.Forget(transaction, stack.Id.Value, context);
         context.Delete(stack);

@@ -72,7 +72,10 @@ public sealed class ProblemLoop(StoreView start)
             WallClock = wallClock,
             Services = services,
         };
-        _ledger.Update(FindSymptoms(situation).OfType<Symptom>(), subject => Exists(view, subject), now);
+        IEnumerable<Symptom> symptoms = FindSymptoms(situation)
+            .OfType<Symptom>()
+            .Where(symptom => !Clones.CloneProblems.IsOfClone(view, symptom.Problem));
+        _ledger.Update(symptoms, subject => Exists(view, subject), now);
         NodeRecord[] unheard =
         [
             .. view.Nodes.Where(IsUnheard).OrderBy(static node => node.Name, StringComparer.Ordinal),

@@ -26,7 +26,10 @@ internal sealed partial class ControlService
         StackDeployment deployment = (await control.SubmitAsync(
             isSync ? Model.Git.GitSync.Actor : ActorOf(context), requestId, StackCommands.DeployRequest, Deploy,
             context.CancellationToken)).OrThrow();
-        return new DeployStackResponse { Stack = deployment.Stack.ToProto(), Changes = { deployment.Changes.Select(ToProto) } };
+        return new DeployStackResponse
+        {
+            Stack = deployment.Stack.ToProto(), Changes = { deployment.Changes.Select(ToProto) }, Warnings = { deployment.Notes },
+        };
 
         Result<StackDeployment> Deploy(WorkingTransaction tx) => isSync
             ? GitSyncCommands.Deploy(tx, spec, request.GitAttempt, ids)
@@ -47,7 +50,7 @@ internal sealed partial class ControlService
             Before = before?.ToProto(),
             After = after.ToProto(),
             Files = { SecretsOf(transaction, before is null ? [after] : [before, after]) },
-            Warnings = { PlacementForecast.Of(transaction, spec.Name) },
+            Warnings = { plan.Notes, PlacementForecast.Of(transaction, spec.Name) },
         };
     }
 

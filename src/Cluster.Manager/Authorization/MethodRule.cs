@@ -24,6 +24,7 @@ internal readonly record struct MethodRule(Access Access, bool IsLeaderOnly = fa
             Alerting.Descriptor,
             CsiVolumes.Descriptor,
             GitStacks.Descriptor,
+            V1.Clones.Descriptor,
             V1.Identities.Descriptor, V1.Audit.Descriptor,
             Builds.Descriptor, V1.Images.Descriptor, ImageArchives.Descriptor,
         }

@@ -139,6 +139,13 @@ internal static class FieldTable
             ["RollbackStackRequest"] = new("request_id stack_id revision"),
             ["RemoveStackRequest"] = new("request_id stack_id"),
             ["ListRevisionsRequest"] = new("object_id after_number limit"),
+            ["CreateCloneRequest"] = new(
+                "request_id name source ttl_ticks allowances routes changed prune dry_run",
+                denied: "saved"
+            ),
+            ["CloneAllowances"] = new("outbound networks binds"),
+            ["StartCloneRequest"] = new("request_id stack_id changed prune", denied: "saved"),
+            ["SetCloneTtlRequest"] = new("request_id stack_id ttl_ticks"),
             ["FollowGitRequest"] = new("request_id stack source"),
             ["SteerGitRequest"] = new("request_id stack_id action prune"),
             ["GetGitProgressRequest"] = new("stack_id attempt from_line"),
@@ -178,7 +185,7 @@ internal static class FieldTable
             ["ListNodeVolumesRequest"] = new("volume node with_size"),
             ["VolumeRequest"] = new(
                 "action volume snapshot new_volume keep_as path with_size volume_id primary_node_id repair "
-                    + "size_limit",
+                    + "clone_id size_limit",
                 denied: "bases size_bytes stage identity labels"
             ),
             ["CreateCsiVolumeRequest"] = new("request_id spec"),

@@ -78,7 +78,13 @@ internal static class MemberRights
     public static ClusterError? CheckEncryption(this ScopedView view, Labels labels, ReadOnlySpan<byte> file)
     {
         string stack = labels.Get(StackRecord.Label) ?? "";
-        return view.Store.Cluster is { } cluster && SecretEncryption.IsForStack(cluster, stack, file)
+        string source = view.Store.FindStackByName(stack)?.CloneInfo?.Source ?? "";
+        bool isOwn =
+            view.Store.Cluster is { } cluster
+            && (
+                SecretEncryption.IsForStack(cluster, stack, file) || SecretEncryption.IsForStack(cluster, source, file)
+            );
+        return isOwn
             ? null
             : Denial.Of($"it is not encrypted for stack {stack}: use 'cluster secret encrypt --stack {stack}'");
     }

@@ -15,7 +15,13 @@ internal static partial class MountRights
 {
     private const string Wildcard = "*";
 
-    private static readonly string[] VolumeSettings = [CopyPolicy.CopiesLabel, CopyPolicy.EveryLabel, SizeLimit.Label];
+    private static readonly string[] VolumeSettings =
+    [
+        CopyPolicy.CopiesLabel,
+        CopyPolicy.EveryLabel,
+        SizeLimit.Label,
+        Model.Clones.CloneNames.OwnerLabel,
+    ];
 
     /// <param name="service">The name that the placeholder for the service stands for.</param>
     public static ClusterError? Check(this ScopedView view, Mount mount, string service) =>

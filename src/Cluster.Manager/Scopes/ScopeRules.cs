@@ -16,6 +16,7 @@ internal static class ScopeRules
         ClusterRules.All,
         ServiceRules.All,
         StackRules.All,
+        CloneRules.All,
         NetworkRules.All,
         SecretRules.All,
         VolumeRules.All,

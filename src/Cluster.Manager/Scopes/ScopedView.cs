@@ -51,7 +51,7 @@ internal sealed class ScopedView(StoreView store, AccessScope scope)
         return labels?.Get(StackRecord.Label);
     }
 
-    public bool Covers(string? stack) => stack is { Length: > 0 } && scope.Covers(stack);
+    public bool Covers(string? stack) => stack is { Length: > 0 } && scope.Reaches(store, stack);
 
     public bool Owns(Labels labels) => Covers(labels.Get(StackRecord.Label));
 

@@ -19,7 +19,7 @@ internal sealed class StackPrefixes(StoreView store, AccessScope scope)
     private readonly Lazy<HashSet<string>> _foreign = new(() =>
         store
             .Stacks.Select(static stack => stack.Name)
-            .Where(name => !scope.Covers(name))
+            .Where(name => !scope.Reaches(store, name))
             .ToHashSet(StringComparer.OrdinalIgnoreCase)
     );
 

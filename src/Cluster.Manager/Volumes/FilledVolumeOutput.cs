@@ -25,6 +25,7 @@ internal sealed class FilledVolumeOutput(
     public static string? VolumeOf(V1.VolumeRequest request) =>
         request.Action switch
         {
+            V1.VolumeAction.Clone => request.NewVolume,
             V1.VolumeAction.Restore when request.NewVolume.Length > 0 => request.NewVolume,
             V1.VolumeAction.Restore or V1.VolumeAction.Commit => request.Volume,
             V1.VolumeAction.Load or V1.VolumeAction.Write => request.Volume,

@@ -29,6 +29,9 @@ internal sealed partial class VolumeDataService(
     /// <summary>Measuring visits every file.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5), TimeoutWithSize = TimeSpan.FromSeconds(30);
 
+    /// <summary>Reads a state that has what the caller has just written through the leader.</summary>
+    public required Func<CancellationToken, Task<StoreSnapshot>> ReadLatestAsync { private get; init; }
+
     public VolumeReportWaiter Reports => new(committed, AskAsync, timeProvider);
 
     public override async Task ListNodeVolumes(
@@ -85,6 +88,13 @@ internal sealed partial class VolumeDataService(
         IAsyncStreamWriter<ExecOutput> output = FilledVolumeOutput.VolumeOf(request) is { } filled
             ? new FilledVolumeOutput(responseStream, Reports, node, filled)
             : responseStream;
+        if (request.Action == VolumeAction.Clone)
+        {
+            StoreSnapshot latest = await Replies.Of(() => ReadLatestAsync(context.CancellationToken));
+            await new Clones.VolumeCopyCall(nodes, committed).RunAsync(latest, node.Id, request, requestStream, output, context.CancellationToken);
+            return;
+        }
+
         await nodes.RunAsync(StartOf(node.Id, request), requestStream, output, context.CancellationToken);
     }
 

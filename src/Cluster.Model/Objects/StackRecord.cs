@@ -36,9 +36,12 @@ public sealed record StackRecord
     /// </summary>
     public bool Removing { get; init; }
 
+    /// <summary>Null unless the stack is a clone.</summary>
+    public Clones.CloneInfo? CloneInfo { get; init; }
+
     /// <summary>Null unless the stack follows a Git branch.</summary>
     public Git.GitSync? Git { get; init; }
 
-    /// <summary>Whether the record exists only for its <see cref="Git"/> source, of which no commit was deployed yet.</summary>
+    /// <summary>Whether the record exists only for its <see cref="Git"/> source or its <see cref="CloneInfo"/> so far.</summary>
     public bool AwaitsFirstDeployment => Revision.Number == 0;
 }

@@ -24,6 +24,26 @@ internal sealed partial class VolumeSnapshots
             : await RestoreAsync(volume, Checked(snapshot), newVolume, await RequireUnusedAsync(newVolume, ct), ct),
             ct);
 
+    /// <summary>
+    /// The snapshot in between builds on no other, so nothing has to be read for checksums. It is in a work directory, so
+    /// not even a crash leaves it with the volume.
+    /// </summary>
+    public Task CloneAsync(string volume, string newVolume, Labels labels, CancellationToken ct) =>
+        GuardAsync($"clone volume {volume}", async () =>
+        {
+            using WorkDirectory work = await BlockingWork.RunAsync(pool.Begin);
+            SnapshotStore shelf = new(Path.Combine(work.Path, "snapshot"), time);
+            Manifest manifest = await InTurnAsync(volume, "clone", _ => CaptureAsync(volume, shelf, work, ct), ct);
+            return await InTurnAsync(newVolume, "create", async _ =>
+            {
+                if (store.Has(newVolume)) throw new RuntimeException($"volume {newVolume} already exists on this node", IsTemporary: false);
+                await ReplaceAsync(
+                    newVolume, await RequireUnusedAsync(newVolume, ct), Model.Clones.CloneNames.Relabel(manifest.Labels, labels),
+                    tree => BlockingWork.RunAsync(() => TreeCheckout.Build(manifest, shelf, tree, pool: null, ct)), ct);
+                return true;
+            }, ct);
+        });
+
     public Task SaveAsync(string volume, string? snapshot, Stream archive, CancellationToken ct) =>
         GuardAsync($"save volume {volume}", async () =>
         {
@@ -88,6 +108,19 @@ internal sealed partial class VolumeSnapshots
             using WorkDirectory work = pool.Begin();
             Interop.Rename(view.FullName, Path.Combine(work.Path, view.Name));
         }
+    }
+
+    /// <summary>Takes a consistent snapshot without checksums into an empty store.</summary>
+    private async Task<Manifest> CaptureAsync(string volume, SnapshotStore shelf, WorkDirectory work, CancellationToken ct)
+    {
+        using TreeCapture capture = new(PathOf(volume), work.Path, shelf, former: null, new Dictionary<ulong, KnownFile>(), pool, time);
+        (DateTimeOffset at, bool isConsistent, _) = await CaptureAsync(volume, capture, ct);
+        if (!isConsistent) throw new RuntimeException(DescribeBusy(volume), IsTemporary: false);
+
+        ManifestHead head = new(Manifest.NewId(), at, capture.Entries.Sum(static entry => entry.Size), isConsistent);
+        Manifest manifest = new(head, store.SettingsOf(volume).Labels, capture.Entries);
+        await BlockingWork.RunAsync(() => shelf.Commit(Temporary, manifest, work.Path));
+        return manifest;
     }
 
     private async Task<bool> WithTreeAsync(

@@ -82,6 +82,7 @@ public sealed partial class MethodAccessTests
         "Control/AdoptVolume", "Control/MoveManagedVolume", "Control/RemoveManagedVolume", "Control/UpdateManagedVolume",
         "CsiVolumes/CreateCsiSnapshot", "CsiVolumes/CreateCsiVolume", "CsiVolumes/RemoveCsiSnapshot", "CsiVolumes/RemoveCsiVolume",
         "CsiVolumes/UpdateCsiVolume", "Control/NoteVolumeRestore", "Control/RestartVolumeTasks",
+        "Clones/CreateClone", "Clones/StartClone", "Clones/SetCloneTtl",
         "GitStacks/FollowGit", "GitStacks/SteerGit",
         "Doctor/CheckNodes",
     ];

@@ -21,6 +21,7 @@ internal sealed class SavedState
     private readonly List<ServiceRecord> _services = [];
     private readonly List<VolumeClaim> _claims = [];
     private readonly List<Revision> _revisions = [];
+    private readonly List<StackRecord> _clones = [];
     private readonly Dictionary<ServiceId, int> _running = [];
     private readonly Dictionary<string, ByteString> _secrets = [];
     private readonly Api.Storage.Cluster _cluster;
@@ -54,6 +55,7 @@ internal sealed class SavedState
         }
 
         _cluster = cluster ?? throw BackupCheck.Damaged(name, "it contains no cluster");
+        _clones.ForEach(LeaveOut);
     }
 
     public ReadOnlyMemory<byte> Content { get; }
@@ -66,7 +68,7 @@ internal sealed class SavedState
 
     public IReadOnlyList<NodeRecord> Nodes => _nodes;
 
-    /// <summary>The services, without temporary jobs and those that are being removed.</summary>
+    /// <summary>The services, without clones, temporary jobs and those that are being removed.</summary>
     public IReadOnlyList<ServiceRecord> Services => _services;
 
     public IReadOnlyList<VolumeClaim> Claims => _claims;
@@ -127,6 +129,19 @@ internal sealed class SavedState
         return Content.Span[start..position];
     }
 
+    /// <summary>The volumes and images of a clone are not saved, and a restore removes it.</summary>
+    private void LeaveOut(StackRecord clone)
+    {
+        List<ServiceRecord> members = _services.FindAll(service =>
+            service.Spec.Labels.Get(StackRecord.Label) == clone.Name
+        );
+        _services.RemoveAll(members.Contains);
+        _claims.RemoveAll(claim => members.Exists(service => service.Spec.Name == claim.Key.Service));
+        _revisions.RemoveAll(revision =>
+            revision.Services.Any(spec => spec.Labels.Get(StackRecord.Label) == clone.Name)
+        );
+    }
+
     private void Add(Row row)
     {
         switch (row.RowCase)
@@ -140,6 +155,9 @@ internal sealed class SavedState
                     _services.Add(service);
                 }
 
+                break;
+            case Row.RowOneofCase.Stack when row.Stack.CloneInfo is not null:
+                _clones.Add(row.Stack.ToModel());
                 break;
             case Row.RowOneofCase.Revision:
                 _revisions.Add((Revision)RowCodec.ToModel(row));

@@ -77,7 +77,7 @@ internal static class StackRules
             },
         ];
 
-    private static ClusterError? CheckSpec(ScopedView view, Model.Specs.StackSpec stack)
+    public static ClusterError? CheckSpec(ScopedView view, Model.Specs.StackSpec stack)
     {
         if (!view.Covers(stack.Name))
         {

@@ -125,6 +125,7 @@ internal static class VolumeRules
         action
             is VolumeAction.Remove
                 or VolumeAction.Take
+                or VolumeAction.Clone
                 or VolumeAction.RemoveSnapshot
                 or VolumeAction.Restore
                 or VolumeAction.Save

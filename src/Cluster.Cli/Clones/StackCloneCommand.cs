@@ -1,0 +1,225 @@
+using Cluster.Api.V1;
+using Cluster.Cli.Stacks;
+using Cluster.Cli.Stacks.Snapshots;
+using Cluster.Compose;
+using Grpc.Core;
+
+namespace Cluster.Cli.Clones;
+
+/// <summary><c>stack clone</c>: has the managers create a clone, the nodes copy its volumes, and the managers start it.</summary>
+internal sealed class StackCloneCommand : CliCommand
+{
+    private const int MaxCopiesAtOnce = 16;
+
+    private readonly CloneFileFlags _file;
+    private readonly Option<string[]> _routes;
+    private readonly Option<string> _ttl;
+    private readonly Option<bool> _outbound;
+    private readonly Option<string[]> _networks;
+    private readonly Option<string[]> _binds;
+    private readonly Option<bool> _dryRun;
+    private readonly Option<bool> _detach;
+    private readonly Option<bool> _quiet;
+    private readonly Option<TimeSpan?> _timeout = WaitTimeout.CreateTimeout();
+    private readonly Argument<string> _source;
+    private readonly Argument<string> _name;
+
+    public StackCloneCommand(CliContext context)
+        : base(
+            context,
+            "clone",
+            "Make an isolated copy of a stack with its data, such as: cluster stack clone prod try"
+        )
+    {
+        CleansUp = true;
+        _file = new CloneFileFlags(context);
+        Array.ForEach(_file.Options, Add);
+        _routes = Texts(
+            "--route",
+            "Serve the clone under a host name: HOST, PRODUCTION-HOST=HOST or SERVICE=HOST[,option...]"
+        );
+        _ttl = Text("--ttl", "Remove the clone with its volumes after this time, such as 2h");
+        _outbound = Switch(
+            "--allow-outbound",
+            "Allow connections to the outside, including mail servers and the published ports of production"
+        );
+        _networks = Texts("--allow-network", "Keep the services on this shared network");
+        _binds = Texts("--allow-bind", "Keep the bind mounts of this host path, read-only");
+        _dryRun = Switch("--dry-run", "Show what would be copied and left out, without cloning");
+        _detach = Switch("--detach", "Do not wait until the services are running", "-d");
+        Add(_timeout);
+        _quiet = Switch("--quiet", "Suppress progress output", "-q");
+        _source = One("STACK", "Stack name, id or id prefix");
+        _name = One("CLONE", "Name of the new stack");
+    }
+
+    protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
+    {
+        CreateCloneRequest request = ReadRequest(flags);
+        ComposeResult? file = _file.Read(flags, request.Name);
+        request.Changed = file?.Stack!.ToProto();
+        request.Source = (await daemon.GetStackAsync(flags.GetRequiredValue(_source), ct)).Name;
+
+        // Builds take minutes: a clone that the managers would refuse is refused before them.
+        PendingClone plan = await PendingClone.CreateAsync(daemon, new(request) { DryRun = true }, ct);
+        StackVolumes volumes = await StackVolumes.FindAsync(daemon, request.Source, ct);
+        volumes.RequireAvailable();
+        await WriteNotesAsync(plan, volumes);
+        if (flags.GetValue(_dryRun))
+        {
+            await WriteMembersAsync("would create", plan, volumes);
+            return;
+        }
+
+        if (file is not null)
+        {
+            request.Changed = (await _file.BuildAsync(file, flags, daemon, flags.GetValue(_quiet), ct)).ToProto();
+        }
+
+        PendingClone clone = await PendingClone.CreateAsync(daemon, request, ct);
+        Stack stack = await FillAndStartAsync(clone, volumes, daemon, ct);
+        await WriteMembersAsync("created", plan, volumes);
+        string end =
+            request.TtlTicks == 0
+                ? $"'cluster stack rm {stack.Name}' removes it"
+                : $"it expires at {HumanText.Minute(new(stack.CloneInfo.ExpiresAtTicks))}";
+        await Output.WriteLineAsync($"stack {stack.Name} is a clone of {request.Source}; {end}");
+        await Output.FlushAsync(ct);
+        if (!flags.GetValue(_detach))
+        {
+            StackWaiter waiter = new(daemon, Context, flags.GetValue(_quiet))
+            {
+                Advise = () => Task.FromResult<string?>($"the clone stays for inspection, and {end}"),
+            };
+            await waiter.WaitAsync(stack, names: null, flags.GetValue(_timeout), ct);
+        }
+    }
+
+    private static async Task<Stack> FillAndStartAsync(
+        PendingClone clone,
+        StackVolumes volumes,
+        DaemonConnection daemon,
+        CancellationToken ct
+    )
+    {
+        try
+        {
+            // One failure does not cancel the other calls: a node could complete its copy after the removal.
+            ParallelOptions options = new() { MaxDegreeOfParallelism = MaxCopiesAtOnce, CancellationToken = ct };
+            await Parallel.ForEachAsync(volumes.Volumes, options, (volume, _) => CopyAsync(clone, volume, ct));
+            return await clone.StartAsync(ct);
+        }
+        catch
+        {
+            await DiscardAsync(clone, daemon);
+            throw;
+        }
+    }
+
+    private static async ValueTask CopyAsync(PendingClone clone, StackVolume volume, CancellationToken ct)
+    {
+        VolumeRequest request = new()
+        {
+            Action = VolumeAction.Clone,
+            Volume = volume.Name,
+            NewVolume = clone.NameOf(volume.Name),
+            CloneId = clone.Stack.Id,
+        };
+        try
+        {
+            await volume.Node.AskAsync(request, ct);
+        }
+        catch (CliException e)
+        {
+            throw new CliException($"{volume} was not copied: {e.Message}");
+        }
+    }
+
+    private static async Task DiscardAsync(PendingClone clone, DaemonConnection daemon)
+    {
+        try
+        {
+            await daemon.RemoveCloneAsync(clone.Stack, CancellationToken.None);
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.NotFound)
+        {
+            // It has expired meanwhile.
+        }
+        catch (Exception e) when (e is CliException or RpcException)
+        {
+            await daemon.WarnAsync($"the incomplete clone is left: 'cluster stack rm {clone.Stack.Name}' removes it");
+        }
+    }
+
+    private static TimeSpan ParseTtl(string? text)
+    {
+        if (text is null)
+        {
+            return TimeSpan.Zero;
+        }
+
+        return GoDuration.Parse(text) is { IsOk: true, Value: { Ticks: > 0 } ttl }
+            ? ttl
+            : throw new CliException($"--ttl: '{text}' is not a duration such as 30m or 48h");
+    }
+
+    private CreateCloneRequest ReadRequest(ParseResult flags) =>
+        new()
+        {
+            Name = flags.GetRequiredValue(_name),
+            TtlTicks = ParseTtl(flags.GetValue(_ttl)).Ticks,
+            Routes = { flags.GetValue(_routes) ?? [] },
+            Prune = _file.Prunes(flags),
+            Allowances = new()
+            {
+                Outbound = flags.GetValue(_outbound),
+                Networks = { (flags.GetValue(_networks) ?? []).Distinct() },
+                Binds = { flags.GetValue(_binds) ?? [] },
+            },
+        };
+
+    private async Task WriteNotesAsync(PendingClone plan, StackVolumes volumes)
+    {
+        List<string> notes = [.. plan.Notes];
+        if (!plan.Stack.CloneInfo.Allowances.Outbound)
+        {
+            notes.Insert(0, $"{plan.Stack.Name}: no outbound access");
+        }
+
+        // The managers have named the other mounts that are not copied.
+        notes.AddRange(
+            volumes
+                .Skipped.Where(static skipped => skipped.Mount is { Source: "", Storage: null })
+                .Select(skipped =>
+                    $"{plan.NameOf(skipped.Service)}: the anonymous volume at {skipped.Mount.Target} starts empty"
+                )
+        );
+        notes.AddRange(
+            volumes
+                .Volumes.Where(static volume => volume.NeedsFullCopy)
+                .Select(static volume =>
+                    $"{volume} is outside the pool, so its clone is a full copy: see 'cluster volume snapshot prepare'"
+                )
+        );
+        foreach (string note in notes)
+        {
+            await Context.Error.WriteLineAsync($"note: {note}");
+        }
+    }
+
+    private async Task WriteMembersAsync(string verb, PendingClone plan, StackVolumes volumes)
+    {
+        IEnumerable<string> members =
+        [
+            .. volumes.Volumes.Select(volume =>
+                $"volume {plan.NameOf(volume.Name)} from {volume.Name} on {volume.Node.Name}"
+            ),
+            .. plan.Services.Select(static service => $"service {service}"),
+            .. plan.Stack.CloneInfo.Routes.Select(static own => $"route {own.Route.Host}{own.Route.Path}"),
+        ];
+        foreach (string member in members)
+        {
+            await Output.WriteLineAsync($"{verb} {member}");
+        }
+    }
+}

@@ -9,6 +9,8 @@ namespace Cluster.Agent.Volumes;
 /// </summary>
 public interface IVolumeFiles : IVolumeSnapshots
 {
+    Import.ISyncTargets SyncTargets { get; }
+
     /// <summary>
     /// Whether a snapshot belongs to a replication or move that the managers direct, so that only they may remove it.
     /// </summary>

@@ -22,6 +22,8 @@ public sealed class VolumeRequests(IVolumeStore volumes, IVolumeFiles files, Sta
 
     private readonly HeldVolumeRequests _held = new(files, containers, containers?.TimeProvider ?? TimeProvider.System);
 
+    private Import.SyncRequests Sync => new(files.SyncTargets, containers?.TimeProvider ?? TimeProvider.System);
+
     public ServerServiceDefinition Bind() => LocalVolumeData.BindService(new LocalService(this));
 
     internal async Task<int> ServeAsync(ReadOnlyMemory<byte> message, IExecClient client, CancellationToken ct)
@@ -62,6 +64,9 @@ public sealed class VolumeRequests(IVolumeStore volumes, IVolumeFiles files, Sta
                 AnswerAsync(client, await VerifyRequests.ServeAsync(files, request, ct), ct),
             V1.VolumeAction.Send =>
                 SendAsync(client, output => files.SendAsync(volume, request.Snapshot, request.Bases, output, ct), ct),
+            V1.VolumeAction.Sync => Sync.ReceiveAsync(request, client, ct),
+            V1.VolumeAction.SyncCheck => AnswerAsync(client, await Sync.CheckAsync(volume, ct), ct),
+            V1.VolumeAction.SyncChanges => AnswerAsync(client, await Sync.FindChangesAsync(request, ct), ct),
             V1.VolumeAction.Stage => _held.StageAsync(request, client, ct),
             V1.VolumeAction.Commit => CommitAsync(request, ct),
             V1.VolumeAction.Close => _held.CloseAsync(volume, client, ct),

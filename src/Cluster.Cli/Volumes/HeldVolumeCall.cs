@@ -10,7 +10,7 @@ namespace Cluster.Cli.Volumes;
 /// </summary>
 internal sealed class HeldVolumeCall : IAsyncDisposable
 {
-    private const string UnknownAction = "version of clusterd cannot do this";
+    public const string UnknownAction = "version of clusterd cannot do this";
 
     private static readonly TimeSpan HeartbeatPeriod = TimeSpan.FromSeconds(5);
 

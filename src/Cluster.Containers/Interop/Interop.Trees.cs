@@ -92,6 +92,9 @@ internal static partial class Interop
     public static void CreateHardLink(SafeFileHandle root, string existing, SafeFileHandle directory, string name) =>
         Check(linkat(root, Raw(existing), directory, Raw(name), 0), "link", name);
 
+    public static void Unlink(SafeFileHandle directory, string name) =>
+        Check(unlinkat(directory, Raw(name), 0), "remove", name);
+
     /// <summary>Reads the target of a link that was opened as a path.</summary>
     public static string TargetOf(SafeFileHandle link, byte[] buffer)
     {
@@ -178,6 +181,9 @@ internal static partial class Interop
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial int linkat(SafeFileHandle from, byte[] existing, SafeFileHandle to, byte[] name, int flags);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int unlinkat(SafeFileHandle directory, byte[] name, int flags);
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial nint readlinkat(SafeFileHandle directory, byte[] name, Span<byte> target, nuint size);

@@ -186,7 +186,7 @@ internal static class FieldTable
             ["VolumeRequest"] = new(
                 "action volume snapshot new_volume keep_as path with_size volume_id primary_node_id repair "
                     + "clone_id size_limit",
-                denied: "bases size_bytes stage identity labels"
+                denied: "bases size_bytes sync_mark stage identity labels"
             ),
             ["CreateCsiVolumeRequest"] = new("request_id spec"),
             ["GetCsiVolumeRequest"] = new("volume"),

@@ -28,7 +28,7 @@ internal sealed class FilledVolumeOutput(
             V1.VolumeAction.Clone => request.NewVolume,
             V1.VolumeAction.Restore when request.NewVolume.Length > 0 => request.NewVolume,
             V1.VolumeAction.Restore or V1.VolumeAction.Commit => request.Volume,
-            V1.VolumeAction.Load or V1.VolumeAction.Write => request.Volume,
+            V1.VolumeAction.Load or V1.VolumeAction.Write or V1.VolumeAction.Sync => request.Volume,
             _ => null,
         };
 

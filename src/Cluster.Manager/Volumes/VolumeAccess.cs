@@ -21,7 +21,7 @@ internal static class VolumeAccess
         if (request.Action is VolumeAction.Stage or VolumeAction.Commit or VolumeAction.Close or VolumeAction.Prepare)
             return WhyNotReplace(view, node, request.Volume);
         if (request.Action is not (VolumeAction.Remove or VolumeAction.Restore
-            or VolumeAction.Load or VolumeAction.Write or VolumeAction.Limit))
+            or VolumeAction.Load or VolumeAction.Write or VolumeAction.Limit or VolumeAction.Sync))
             return null;
         string name = request.NewVolume.Length > 0 ? request.NewVolume : request.Volume;
         VolumeRecord? own = view.FindVolume(node, name) is { IsDeleted: false } record ? record : null;

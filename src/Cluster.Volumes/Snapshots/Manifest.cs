@@ -123,7 +123,7 @@ internal sealed record Manifest(ManifestHead Head, Labels Labels, IReadOnlyList<
         Attributes = ReadPairs(reader),
     };
 
-    private static bool IsName(string name) =>
+    public static bool IsName(string name) =>
         name is not ("" or "." or "..") && name.Length <= 255 && name.AsSpan().IndexOfAny('/', '\0') < 0;
 
     private static string RawOf(string text) => Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(text));

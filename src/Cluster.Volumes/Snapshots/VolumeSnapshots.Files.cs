@@ -67,6 +67,25 @@ internal sealed partial class VolumeSnapshots
         return true;
     }, ct);
 
+    public Agent.Import.ISyncTargets SyncTargets => new Import.SyncTargets(this, store, pool, time);
+
+    /// <summary>
+    /// Runs work that writes into an unused volume, which is created if necessary. New containers wait meanwhile. The
+    /// work gets the result of <see cref="VolumeStore.UsesOf"/>.
+    /// </summary>
+    public Task<T> OverwriteAsync<T>(string volume, Labels labels, Func<int, Task<T>> workAsync, CancellationToken ct) =>
+        InTurnAsync(volume, "write to", async _ =>
+        {
+            using IDisposable closed = Close(volume);
+            int uses = await RequireUnusedAsync(volume, ct);
+            if (!store.Has(volume))
+            {
+                await ReplaceAsync(volume, uses, labels, static _ => Task.CompletedTask, ct);
+            }
+
+            return await workAsync(uses);
+        }, ct);
+
     public Task UseAsync(string volume, string? snapshot, Func<IContainerFiles, Task> work, CancellationToken ct) =>
         GuardAsync(
             $"access the files of volume {volume}", () => WithTreeAsync(volume, snapshot, snapshot is null, async tree =>

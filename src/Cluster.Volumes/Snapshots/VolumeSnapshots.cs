@@ -352,7 +352,7 @@ internal sealed partial class VolumeSnapshots(
         return uses >= 0 && (await runningAsync(volume, ct)).Count == 0 ? uses : throw InUse(volume);
     }
 
-    private string PathOf(string volume)
+    public string PathOf(string volume)
     {
         if (!store.Has(volume))
             throw new RuntimeException(
@@ -405,7 +405,7 @@ internal sealed partial class VolumeSnapshots(
         }
     }
 
-    private static async Task<T> GuardAsync<T>(string what, Func<Task<T>> workAsync)
+    public static async Task<T> GuardAsync<T>(string what, Func<Task<T>> workAsync)
     {
         try
         {
@@ -418,7 +418,7 @@ internal sealed partial class VolumeSnapshots(
         }
     }
 
-    private static string Checked(string name) => VolumeStore.IsName(name) ? name : throw new RuntimeException(
+    public static string Checked(string name) => VolumeStore.IsName(name) ? name : throw new RuntimeException(
         $"'{name}' is not a valid name: letters, digits, '_', '.' and '-', the first a letter or digit",
         IsTemporary: false);
 

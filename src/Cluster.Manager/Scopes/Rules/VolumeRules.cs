@@ -120,7 +120,7 @@ internal static class VolumeRules
             ?? (hasForeignId ? Denial.Of($"volume_id is not that of volume {request.Volume}") : null);
     }
 
-    /// <summary>The others list all volumes of a node, or belong to backups, whose jobs reach the host.</summary>
+    /// <summary>The others list all volumes of a node, or belong to backups and imports, which reach the host.</summary>
     private static bool IsForUsers(VolumeAction action) =>
         action
             is VolumeAction.Remove

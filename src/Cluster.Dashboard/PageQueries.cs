@@ -28,6 +28,7 @@ internal static class PageQueries
         "node" => NodeAsync,
         "network" => NetworkAsync,
         "alerts" => static (daemon, _, ct) => AlertsPage.ReadAsync(daemon, ct),
+        "failure-points" => static (daemon, _, ct) => NodeFailures.FailurePoints.ReadAsync(daemon, ct),
         "images" => static (daemon, _, ct) => ImagesAsync(daemon, ct),
         "routes" => static (daemon, _, ct) => RoutesAsync(daemon, ct),
         "volumes" => VolumeList.ReadAsync,

@@ -143,8 +143,9 @@ public sealed partial class ManagerRole
         Routes.Dns01.DnsSolvers dns = new(options.DnsHook, new("lego", options.TimeProvider), options.LegoDirectory, options.TimeProvider);
         _sites = new CertificateManager(_control, proxies, dns, new SiteStore(_control, ids), options.TimeProvider,
             options.Loggers.CreateLogger<CertificateManager>());
+        Problems.LeaderSignals signals = new(_raft, _sites, _control.Committed, options.TimeProvider);
         _problems = new Problems.ProblemRunner(
-            _control, new Problems.LeaderSignals(_raft, _sites, _control.Committed, options.TimeProvider),
+            _control, signals,
             new Problems.NodeSampler(new NodeQuestions(nodeExec.ReadAsync, options.TimeProvider), _control.Committed, options.TimeProvider),
             options.TimeProvider, options.Loggers.CreateLogger<Problems.ProblemRunner>());
         _clones = new(_control, nodeExec, volumeData, options.TimeProvider, options.Loggers.CreateLogger<Clones.CloneVolumeRemover>());
@@ -200,6 +201,7 @@ public sealed partial class ManagerRole
                 V1.Usage.BindService(new UsageService(nodeExec, _control, options.TimeProvider)),
                 ClusterStatus.BindService(
                     new Problems.ClusterStatusService(_control, _problems, leader, _serviceCounts, options.NodeId, options.TimeProvider)),
+                Forecasts.BindService(new NodeFailures.ForecastsService(_control, signals, () => _reports.Volumes, options.TimeProvider)),
                 V1.Insight.BindService(
                     new InsightService(nodeExec, _control.Committed, options.NodeId, options.TimeProvider)),
                 V1.Doctor.BindService(new Doctor.DoctorService(nodeExec, _control.Committed, options.NodeId, options.TimeProvider)),

@@ -118,10 +118,10 @@ public sealed class SimulationTests(ITestOutputHelper output)
 
     private static IEnumerable<string> MustHappen() => Enum.GetNames<FaultKind>().Select(kind => $"fault: {kind}").Concat(ExpectedCounts.All);
 
-    private static ulong FirstSeed() => NumberIn("SIMULATION_SEED")
+    internal static ulong FirstSeed() => NumberIn("SIMULATION_SEED")
         ?? ulong.Parse(TimeProvider.System.GetUtcNow().ToString("yyyyMMdd", CultureInfo.InvariantCulture), CultureInfo.InvariantCulture) * 1_000;
 
-    private static ulong? NumberIn(string variable) =>
+    internal static ulong? NumberIn(string variable) =>
         ulong.TryParse(Environment.GetEnvironmentVariable(variable), NumberStyles.None, CultureInfo.InvariantCulture, out ulong number)
             ? number
             : null;

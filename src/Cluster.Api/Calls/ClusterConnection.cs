@@ -49,6 +49,8 @@ public abstract class ClusterConnection(TimeProvider time, IIdSource ids) : IDis
 
     public ClusterStatus.ClusterStatusClient ClusterStatus => new(Channel);
 
+    public Forecasts.ForecastsClient Forecasts => new(Channel);
+
     public V1.Identities.IdentitiesClient Identities => new(Channel);
 
     public V1.Audit.AuditClient Audit => new(Channel);

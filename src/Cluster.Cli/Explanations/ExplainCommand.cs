@@ -18,18 +18,30 @@ namespace Cluster.Cli.Explanations;
 internal sealed class ExplainCommand : CliCommand
 {
     private readonly Option<bool> _nodes;
+    private readonly Option<string[]> _without;
+    private readonly Option<string> _format;
     private readonly Argument<string> _name;
 
     public ExplainCommand(CliContext context)
-        : base(context, "explain", "Explain why tasks of a service or stack are not running, and how to fix it")
+        : base(context, "explain", "Explain why tasks of a service or stack are not running, or what would happen if a node failed")
     {
         _nodes = Switch("--nodes", "Also print a line for each node");
-        _name = One("SERVICE", "A service, task or stack: a name such as web or web.2, an id or an id prefix");
+        _without = Texts("--without", "Predict what the failure of this NODE would do, and change nothing; exits with 2 for an outage");
+        _format = Text("--format", "With --without: json, or a TEMPLATE such as '{{.Outage}}'", "-f");
+        _name = One("SERVICE", "A service, task or stack: a name such as web or web.2, an id or an id prefix; optional with --without");
+        _name.Arity = ArgumentArity.ZeroOrOne;
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
-        string name = flags.GetRequiredValue(_name);
+        if (flags.GetValue(_without) is { Length: > 0 } failing)
+        {
+            await ForecastAsync(failing, flags, daemon, ct);
+            return;
+        }
+
+        if (flags.GetValue(_format) is not null) throw new CliException("--format requires --without");
+        string name = flags.GetValue(_name) ?? throw new CliException("name a SERVICE, task or stack, or use --without NODE");
         if (await StackExplanation.FindAsync(daemon, name, ct) is not { } stack)
         {
             ServiceRecord named = (await FindAsync(daemon, name, ct)).ToModel();
@@ -44,6 +56,19 @@ internal sealed class ExplainCommand : CliCommand
         IEnumerable<Service> services = (await daemon.ListStackServicesAsync(stack, ct)).Select(static row => row.Service);
         foreach (Service service in services.OrderBy(static service => service.Spec.Name, StringComparer.Ordinal))
             await ExplainAsync(service.ToModel(), problems, flags, daemon, isAlone: false, ct);
+    }
+
+    private async Task ForecastAsync(string[] nodes, ParseResult flags, DaemonConnection daemon, CancellationToken ct)
+    {
+        if (flags.GetValue(_nodes)) throw new CliException("--nodes cannot be combined with --without");
+        ForecastFailureRequest request = new() { Nodes = { nodes } };
+        if (flags.GetValue(_name) is { } name)
+        {
+            if (await StackExplanation.FindAsync(daemon, name, ct) is { } stack) request.Stack = stack.Id;
+            else request.Service = (await FindAsync(daemon, name, ct)).Id;
+        }
+
+        ExitCode = await NodeFailures.ForecastReport.WriteAsync(daemon, request, flags.GetValue(_format), Output, ct);
     }
 
     /// <param name="isAlone">Whether the user named this service, and so also wants to know where more tasks would fit.</param>

@@ -10,7 +10,7 @@ namespace Cluster.Control.Volumes;
 /// </summary>
 internal sealed class MoveAndFailoverSteps(WorkingTransaction view, NodeSet load, VolumeGroup group, ReconcileContext context)
 {
-    private static readonly TimeSpan FirstRetry = TimeSpan.FromSeconds(5), LongestRetry = TimeSpan.FromMinutes(2);
+    public static readonly TimeSpan FirstRetry = TimeSpan.FromSeconds(5), LongestRetry = TimeSpan.FromMinutes(2);
 
     /// <summary>
     /// How long the move of one replica holds back that of the next, if its task does not come to run.

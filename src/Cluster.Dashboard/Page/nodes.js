@@ -7,6 +7,7 @@ import {h} from './dom.js';
 import {isOver, loadOf, nodeTones, severity, stateWord} from './judgement.js';
 import {t, tn} from './language.js';
 import {imageTable, volumeTables} from './lists.js';
+import {failurePoints} from './node-failures.js';
 import {labelButton} from './node-labels.js';
 import {managers} from './overview.js';
 import {bar, card, facts, filter, gone, lazy, meter, nodeLink, table, tabs, title} from './parts.js';
@@ -46,7 +47,8 @@ class NodesView extends View {
         share(t('Disk'), 'disk'),
         {name: t('Version'), sort: node => node.engine, cell: node => node.engine},
       ], {empty: unless()})),
-      managers());
+      managers(),
+      failurePoints());
   }
 }
 

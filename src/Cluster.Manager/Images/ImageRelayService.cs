@@ -47,11 +47,8 @@ internal sealed class ImageRelayService(NodeExec nodes, Observed<StoreSnapshot> 
                 "its registry requires a login, so only managers and nodes that are assigned a task with an image from there get it"));
         }
 
-        // Content fetched by digest is verified against it. Only managers resolve names; otherwise one malicious worker
-        // could choose the image for all nodes.
-        bool isNamed = ImageReference.Parse(request.Reference) is { IsOk: true, Value.Digest: null };
         NodeRecord[] having = [.. committed.Current.Nodes.Where(node => node.Id != asker && node.Description.Images.Contains(key))];
-        NodeRecord[] all = [.. having.Where(node => !isNamed || node.Spec.Role == NodeRole.Manager)];
+        NodeRecord[] all = [.. PeerSources.Among(having, request.Reference)];
         NodeRecord[] holders = [.. all.Where(node => node.Status.State == NodeState.Ready)];
         RandomNumberGenerator.Shuffle<NodeRecord>(holders); // all that lack it come at once
         string reason = all.Length > 0 ? $"node {all[0].Spec.Name} has it, but is not connected"

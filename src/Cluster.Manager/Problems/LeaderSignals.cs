@@ -42,7 +42,7 @@ internal sealed class LeaderSignals(
         }
     }
 
-    private async Task<ManagerSignal[]> ReadManagersAsync(CancellationToken ct)
+    public async Task<ManagerSignal[]> ReadManagersAsync(CancellationToken ct)
     {
         HashSet<MemberId> active = [];
         for (int look = 1; ; look++)

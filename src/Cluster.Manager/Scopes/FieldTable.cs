@@ -110,6 +110,7 @@ internal static class FieldTable
             ["GetServiceRequest"] = new("service"),
             ["ListServicesRequest"] = new("after_service_id limit summaries"),
             ["ExplainPlacementRequest"] = new("service"),
+            ["ForecastFailureRequest"] = new("nodes service stack"),
             ["CreateServiceRequest"] = new("request_id spec client_notes"),
             ["ClientNotes"] = new("notes"),
             ["UpdateServiceRequest"] = new("request_id service_id version spec release_volumes client_notes"),

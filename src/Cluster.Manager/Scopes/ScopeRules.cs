@@ -24,6 +24,7 @@ internal static class ScopeRules
         ImageRules.All,
         ObservationRules.All,
         ProblemRules.All,
+        ForecastRules.All,
     }
         .SelectMany(static rules => rules)
         .ToDictionary(

@@ -10,6 +10,9 @@ public static class BackupLabels
     /// <summary>The label of the scheduled job that backs up the whole cluster.</summary>
     public const string Schedule = BackupJob.ClusterLabel;
 
+    /// <summary>The label of every backup job with the address of its repository.</summary>
+    public const string Address = "cluster.backup.to";
+
     /// <summary>The labels of that job with its retention policy and its timeout.</summary>
     public const string Keep = "cluster.backup.keep";
     public const string Timeout = "cluster.backup.timeout";

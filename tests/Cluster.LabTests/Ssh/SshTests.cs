@@ -11,7 +11,8 @@ public sealed class SshTests(ITestOutputHelper output)
     public const string Collection = "ssh hosts";
 
     [Fact]
-    public Task Sets_up_hosts_upgrades_them_without_losing_a_request_and_reboots_them() => HostScript.RunAsync(output, "Ssh/setup.sh");
+    public Task Sets_up_hosts_upgrades_them_without_losing_a_request_and_reboots_them() =>
+        HostScript.RunAsync(output, "Ssh/setup.sh");
 
     [Fact]
     public Task Upgrades_a_cluster_of_the_last_release_from_one_of_its_nodes() =>

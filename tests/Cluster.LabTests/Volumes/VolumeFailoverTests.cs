@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Cluster.LabTests.Labs;
 using Xunit;
@@ -51,11 +52,21 @@ public sealed partial class VolumeFailoverTests(TwoMachinesFixture fixture, ITes
         WithDatabaseOnWorkerAsync(ReplicaChecks.Copies, async (lab, database, ct) =>
         {
             await ReplicaChecks.HasCopyWithRowsAsync(database, ct);
+            DateTimeOffset askedAt = TimeProvider.System.GetUtcNow();
+            CommandResult forecast = await database.ClusterAsync(
+                ct,
+                "explain",
+                "--without",
+                Worker,
+                "--format=json",
+                CopiedDatabase.Name
+            );
             await lab.KillAllAsync(Worker, ct);
             string explanation = await database.ExplainsAsync("has failed over", ct);
             await database.WritesAgainAsync(ct);
 
             Assert.Equal(Manager, await database.HostAsync(ct));
+            CheckForecast(JsonNode.Parse(forecast.Output)!, askedAt, explanation);
             int[] missing = await ReplicaChecks.CheckLossAsync(database, explanation, ct);
             output.WriteLine($"{missing.Length} rows are missing:\n{explanation}");
             Metrics.Scrape metrics = await Metrics.Scrape.ReadAsync(lab, Manager, ct);
@@ -65,6 +76,26 @@ public sealed partial class VolumeFailoverTests(TwoMachinesFixture fixture, ITes
             await lab.RebootAsync(Worker, ct);
             await CheckSnapshotAsync(lab, database, missing, ct);
         });
+
+    private static void CheckForecast(JsonNode forecast, DateTimeOffset askedAt, string explanation)
+    {
+        JsonNode service = Assert.Single(forecast["Services"]!.AsArray())!;
+        JsonNode volume = Assert.Single(forecast["Volumes"]!.AsArray())!;
+        Assert.Equal(("interrupted", 1), ((string?)service["Effect"], (int?)service["Targets"]![Manager]));
+        Assert.Equal(("fails-over", Manager), ((string?)volume["Effect"], (string?)volume["Target"]));
+
+        // The replica may have advanced before the power cut. One interval allows for late reports on a busy machine.
+        DateTimeOffset replica = DateTimeOffset.Parse(
+            ReplicaChecks.LossIn(explanation),
+            CultureInfo.InvariantCulture,
+            DateTimeStyles.AssumeUniversal
+        );
+        long predicted = (long)volume["LostSeconds"]! + (long)volume["IntervalSeconds"]!;
+        Assert.True(
+            replica >= askedAt.AddSeconds(-predicted),
+            $"{volume} was predicted at {askedAt:O}, but: {explanation}"
+        );
+    }
 
     private Task WithDatabaseOnWorkerAsync(string[] labels, Func<Lab, CopiedDatabase, CancellationToken, Task> test) =>
         fixture.RunAsync(

@@ -11,6 +11,9 @@ namespace Cluster.Simulation.Volumes;
 /// </summary>
 internal sealed class VolumeFaults(SimulationWorld world, Random random)
 {
+    /// <summary>False in a test that causes all faults itself.</summary>
+    public bool DisturbsMoves { get; set; } = true;
+
     public void Start() => world.Queue.Schedule(random.Between(25, 70), () =>
     {
         if (world.IsCalm) return;
@@ -30,7 +33,7 @@ internal sealed class VolumeFaults(SimulationWorld world, Random random)
 
     public void Entered(VolumeRecord volume)
     {
-        if (volume.Phase == VolumePhase.Settled || !random.OneIn(8)) return;
+        if (!DisturbsMoves || volume.Phase == VolumePhase.Settled || !random.OneIn(8)) return;
         NodeId node = volume.Move is { } move && random.OneIn(2) ? move.Target : volume.NodeId;
         world.Queue.Schedule(random.Between(0, 1), () =>
         {

@@ -127,7 +127,7 @@ internal sealed partial class WorkloadDriver
         };
     }
 
-    private Operation UpdateNode(NodeRecord node, NodeSpec spec)
+    public Operation UpdateNode(NodeRecord node, NodeSpec spec)
     {
         return new Operation(
             NodeCommands.UpdateRequest.Operation,

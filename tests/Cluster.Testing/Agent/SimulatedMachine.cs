@@ -39,6 +39,9 @@ public sealed class SimulatedMachine
     /// <summary>Returns the identity of a local volume, or null if the machine lacks it.</summary>
     public Func<string, VolumeIdentity?> FindVolume { get; set; } = static _ => null;
 
+    /// <summary>Whether the machine has an image, or can get it.</summary>
+    public Func<string, bool> CanGetImage { get; set; } = static image => image != MissingImage;
+
     public IReadOnlyDictionary<TaskId, SimulatedContainer> Containers => _containers;
 
     public IReadOnlyDictionary<TaskId, NetworkRequest> Networks => _networks;
@@ -105,7 +108,7 @@ public sealed class SimulatedMachine
 
     public HealthCheckConfig? Prepare(ContainerPlan plan)
     {
-        if (plan.Container.Image == MissingImage) throw new RuntimeException($"no such image: {plan.Container.Image}", IsTemporary: false);
+        if (!CanGetImage(plan.Container.Image)) throw new RuntimeException($"no such image: {plan.Container.Image}", IsTemporary: false);
         if (_containers.TryGetValue(plan.TaskId, out SimulatedContainer? known) && known.State != RuntimeTaskState.Absent) return known.Health;
         foreach (ExpectedVolume expected in plan.ExpectedVolumes)
         {

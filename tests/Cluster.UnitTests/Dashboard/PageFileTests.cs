@@ -86,7 +86,7 @@ public sealed partial class PageFileTests
 
     /// <summary>The rest of the 300 KB is for the state of a large cluster. xterm.js loads only with a shell.</summary>
     [Fact]
-    public void All_files_together_are_small() => Assert.InRange(Files.Values.Sum(PackedSizeOf), 1, 123_000);
+    public void All_files_together_are_small() => Assert.InRange(Files.Values.Sum(PackedSizeOf), 1, 125_000);
 
     private static bool IsGerman(string file) => file is "de.js" || file.StartsWith("de-", StringComparison.Ordinal);
 

@@ -66,6 +66,7 @@ public sealed partial class MethodAccessTests
         "Logins/LogOut",
         "GitStacks/GetGitProgress",
         "ClusterStatus/GetStatus",
+        "Forecasts/ForecastFailure", "Forecasts/ListFailurePoints",
     ];
 
     private static readonly string[] ForChanging =

@@ -62,6 +62,7 @@ public sealed partial class ScopedDashboardTests : IAsyncLifetime
         ["network"] = ("GET", "network", Reduced),
         ["way"] = ("GET", "service", Denied),
         ["node"] = ("GET", "node", Reduced),
+        ["failure-points"] = ("GET", "node", Reduced),
         ["images"] = ("GET", "node", Reduced),
         ["routes"] = ("GET", "node", Reduced),
         ["route-logs"] = ("GET", "service", Reduced),

@@ -13,7 +13,7 @@ namespace Cluster.Cli.Volumes.Backups;
 internal sealed record BackupRepository(string Address, string Secret, string S3Secret, string Image)
 {
     public const string VolumeLabel = VolumeSnapshotNames.BackupLabel;
-    public const string AddressLabel = "cluster.backup.to";
+    public const string AddressLabel = Model.Backups.BackupLabels.Address;
 
     private const string Nfs = "nfs://";
     private const string S3 = "s3:";

@@ -122,6 +122,9 @@ internal sealed class StackDeployer(WorkingTransaction transaction, StackSpec sp
             return ClusterError.FailedPrecondition(
                 $"network {network.Name} {(present.Ipv6Subnet.IsNone ? "has no IPv6" : $"has the IPv6 subnet {present.Ipv6Subnet}")}, which cannot "
                     + "change: remove the stack first, or give the network another name");
+
+        // Naming the default gateway changes nothing. An import cannot tell whether the original file names it.
+        if (present.Spec.Gateway.IsNone && network.Gateway == present.Subnet.At(1)) network = network with { Gateway = default };
         NetworkSpec next = present.Spec with { Labels = network.Labels, IsAttachable = network.IsAttachable };
         if (network != next with { Subnet = network.Subnet, Ipv6Subnet = network.Ipv6Subnet })
             return ClusterError.FailedPrecondition(

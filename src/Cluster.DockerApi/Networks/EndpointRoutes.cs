@@ -17,7 +17,8 @@ internal sealed class EndpointRoutes(NodeConnection node)
     private async Task ConnectAsync(ApiCall call)
     {
         JsonFields json = new(await call.BodyAsync()), endpoint = json.Object("EndpointConfig");
-        ConnectContainerRequest request = new() { Container = json.Text("Container"), Network = AttachmentReader.Read(call["id"], endpoint).ToProto() };
+        ConnectContainerRequest request = new() { Container = json.Text("Container") };
+        request.Network = AttachmentReader.Read(call["id"], endpoint).ToProto();
         request.Address = AttachmentReader.ReadAddress(endpoint).ToString();
         request.Links.Add(endpoint.Texts("Links").Select(LocalContainerReader.ReadLink)
             .Select(static link => new LocalLink { Container = link.Container, Alias = link.Alias }));

@@ -6,7 +6,9 @@ using Cluster.Model.Validation;
 
 namespace Cluster.Cli.Import.Translation;
 
-/// <summary>Translates the mounts of a Compose service. Its secrets and configs are bind mounts of single files.</summary>
+/// <summary>
+/// Translates the mounts of a Compose service. Its secrets and configs are bind mounts of single files.
+/// </summary>
 internal sealed class ComposeMounts(
     string service,
     JsonObject[] containers,
@@ -49,7 +51,9 @@ internal sealed class ComposeMounts(
         };
     }
 
-    /// <summary>Adds the names of anonymous volumes, and the mounts from the image and from <c>volumes_from</c>.</summary>
+    /// <summary>
+    /// Adds the names of anonymous volumes, and the mounts from the image and from <c>volumes_from</c>.
+    /// </summary>
     private IEnumerable<Mount> ActualMounts(ValueList<Mount> requested)
     {
         List<Mount> mounts =
@@ -64,7 +68,7 @@ internal sealed class ComposeMounts(
         {
             bool isBind = json.TextAt("Type") == "bind";
             string target = json.TextAt("Destination");
-            Mount mount = requested.FirstOrDefault(one => one.Target.TrimEnd('/') == target)
+            Mount mount = requested.FirstOrDefault(one => VolumeTranslator.IsSamePath(one.Target, target))
                 ?? new Mount
                 {
                     Type = isBind ? MountType.Bind : MountType.Volume,
@@ -95,7 +99,9 @@ internal sealed class ComposeMounts(
                 remarks
             );
 
-    /// <summary>Files outside the project, such as <c>/etc/localtime</c>, belong to the host and remain bind mounts.</summary>
+    /// <summary>
+    /// Files outside the project, such as <c>/etc/localtime</c>, belong to the host and remain bind mounts.
+    /// </summary>
     private HostFile? FileToStore(Mount mount)
     {
         if (mount is not { Type: MountType.Bind, ReadOnly: true })

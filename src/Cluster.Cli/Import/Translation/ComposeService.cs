@@ -171,7 +171,9 @@ internal sealed class ComposeService(StackBuilder stack, JsonObject[] project, D
         }
     }
 
-    /// <summary>The label is a list of <c>SERVICE[:CONDITION[:RESTART]]</c>, depending on the version of Compose.</summary>
+    /// <summary>
+    /// The label is a list of <c>SERVICE[:CONDITION[:RESTART]]</c>, depending on the version of Compose.
+    /// </summary>
     private IEnumerable<ServiceDependency> DependenciesOf(JsonObject container)
     {
         if (container.MapAt("Config.Labels").Get(ComposeLabels.DependsOn) is not { } label)

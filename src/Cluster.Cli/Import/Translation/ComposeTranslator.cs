@@ -2,7 +2,9 @@ using Cluster.DockerFormat.Reading;
 
 namespace Cluster.Cli.Import.Translation;
 
-/// <summary>Translates the Compose projects of one host to stacks. It reads their containers, not their files. Pure.</summary>
+/// <summary>
+/// Translates the Compose projects of one host to stacks. It reads their containers, not their files. Pure.
+/// </summary>
 internal static class ComposeTranslator
 {
     /// <summary>Returns a stack for each project, sorted by name.</summary>
@@ -25,7 +27,9 @@ internal static class ComposeTranslator
             .Select(static mount => mount.TextAt("Source"))
             .Distinct();
 
-    /// <summary>Returns the name of the container's service in the cluster, or null if it is not a replica of one.</summary>
+    /// <summary>
+    /// Returns the name of the container's service in the cluster, or null if it is not a replica of one.
+    /// </summary>
     public static string? ServiceOf(JsonObject container) =>
         // The other labels are not enough: any container inherits them from an image that Compose built.
         container.Label(ComposeLabels.OneOff) == "False"

@@ -3,7 +3,9 @@ using Cluster.Model.Specs;
 
 namespace Cluster.Cli.Import.Translation;
 
-/// <summary>Looks up values in the output of <c>docker inspect</c> by a path such as <c>Spec.Name</c>. A missing value is empty.</summary>
+/// <summary>
+/// Looks up values in the output of <c>docker inspect</c> by a path such as <c>Spec.Name</c>. A missing value is empty.
+/// </summary>
 internal static class InspectJson
 {
     public static JsonNode? At(this JsonNode? json, string path) => path.Split('.').Aggregate(json, JsonNames.Field);

@@ -89,7 +89,9 @@ internal sealed class NetworkTranslator(JsonObject network, DockerObjects docker
             _ => false,
         };
 
-    /// <summary>Returns the address ranges that the user set. Those that Docker chose may be taken in the cluster.</summary>
+    /// <summary>
+    /// Returns the address ranges that the user set. Those that Docker chose may be taken in the cluster.
+    /// </summary>
     private IEnumerable<JsonObject> RequestedRanges()
     {
         // A network shows only what was allocated, but a Swarm task also shows what was requested.
@@ -99,19 +101,19 @@ internal sealed class NetworkTranslator(JsonObject network, DockerObjects docker
         foreach (JsonObject range in network.CopyAt("IPAM").Objects("Config"))
         {
             Subnet subnet = AddressSyntax.Range(range.TextAt("Subnet")).OrRefuse("Subnet");
-            JsonObject? request = ofTask
+            bool isRequested = ofTask
                 .At("Network.Spec.IPAMOptions")
                 .Objects("Configs")
-                .FirstOrDefault(config => config.TextAt("Subnet") == range.TextAt("Subnet"));
+                .Any(config => config.TextAt("Subnet") == range.TextAt("Subnet"));
             bool hasDefaultGateway = range.TextAt("Gateway").Split('/')[0] == subnet.At(1).ToString();
             bool isPlain = hasDefaultGateway && !range.IsSet("IPRange") && !range.IsSet("AuxiliaryAddresses");
-            bool isAutomatic = ofTask is null ? isPlain && LooksAutomatic(subnet) : request is null;
+            bool isAutomatic = ofTask is null ? isPlain && LooksAutomatic(subnet) : !isRequested;
             if (isAutomatic)
             {
                 continue;
             }
 
-            if (hasDefaultGateway && !request.IsSet("Gateway"))
+            if (hasDefaultGateway)
             {
                 range.Remove("Gateway");
             }

@@ -3,7 +3,9 @@ using Cluster.Model;
 
 namespace Cluster.Cli.Import.Translation;
 
-/// <summary>Collects the notes and obstacles of one stack. Each instance writes about one of the stack's objects.</summary>
+/// <summary>
+/// Collects the notes and obstacles of one stack. Each instance writes about one of the stack's objects.
+/// </summary>
 internal sealed record Remarks(string Subject)
 {
     private readonly List<Remark> _notes = [];

@@ -3,7 +3,9 @@ using Cluster.Model.States;
 
 namespace Cluster.Cli.Import.Translation;
 
-/// <summary>Notes where a service behaves differently than in Docker, and removes the settings that have no effect.</summary>
+/// <summary>
+/// Notes where a service behaves differently than in Docker, and removes the settings that have no effect.
+/// </summary>
 internal static class ServiceDifferences
 {
     public static ServiceSpec Apply(ServiceSpec service, Remarks remarks)
@@ -76,7 +78,7 @@ internal static class ServiceDifferences
             }
             else if (path.StartsWith("/var/lib/docker", StringComparison.Ordinal))
             {
-                remarks.Note($"it mounts {path}, where Cluster stores no logs or volumes");
+                remarks.Note($"the bind mount {path} is not copied, and Cluster stores no logs or volumes there");
             }
             else
             {

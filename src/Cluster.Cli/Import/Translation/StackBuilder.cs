@@ -4,7 +4,9 @@ using Cluster.Model.Validation;
 
 namespace Cluster.Cli.Import.Translation;
 
-/// <summary>Assembles and validates a <see cref="TranslatedStack"/>. This part is the same for Swarm and Compose.</summary>
+/// <summary>
+/// Assembles and validates a <see cref="TranslatedStack"/>. This part is the same for Swarm and Compose.
+/// </summary>
 internal sealed class StackBuilder(string name, bool isStack, DockerObjects docker)
 {
     private readonly List<ServiceSpec> _services = [];
@@ -51,6 +53,14 @@ internal sealed class StackBuilder(string name, bool isStack, DockerObjects dock
             Remarks.Check(StackSpecValidator.Validate(spec));
         }
 
+        NoteUnused("network", docker.Networks, networks.Select(static network => network.Name));
+        NoteUnused("secret", docker.Secrets, Files.Select(static file => file.Spec.Name));
+        NoteUnused("config", docker.Configs, Files.Select(static file => file.Spec.Name));
+        NoteUnused(
+            "volume",
+            docker.Volumes.Where(static volume => !volume.IsSet("Options.device")),
+            Volumes.ToCopy.Select(static volume => volume.Source)
+        );
         return new TranslatedStack
         {
             Spec = spec,
@@ -61,6 +71,18 @@ internal sealed class StackBuilder(string name, bool isStack, DockerObjects dock
             Notes = [.. Remarks.Notes],
             Obstacles = [.. Remarks.Obstacles],
         };
+    }
+
+    private void NoteUnused(string kind, IEnumerable<JsonObject> objects, IEnumerable<string> used)
+    {
+        IEnumerable<string> members = objects
+            .Select(static json => json["Spec"] ?? json)
+            .Where(json => IsMember(ComposeLabels.ForStack(json.MapAt("Labels"))))
+            .Select(static json => json.TextAt("Name"));
+        foreach (string member in members.Except(used).Order(StringComparer.Ordinal))
+        {
+            Remarks.About($"{kind} {member}").Note("it is left out, because no imported service uses it");
+        }
     }
 
     private NetworkSpec? NetworkOf(string network, bool isImplied)

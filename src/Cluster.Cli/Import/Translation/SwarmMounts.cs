@@ -16,8 +16,32 @@ internal sealed class SwarmMounts(ServiceSpec service, DockerObjects docker, Rem
 
     public ValueList<Mount> Translate(VolumeTranslator volumes)
     {
-        NoteAnonymousVolumes();
-        return [.. service.Container.Mounts.Select(mount => Translate(mount, volumes))];
+        List<Mount> mounts = [.. service.Container.Mounts.Select(mount => Translate(mount, volumes))];
+        JsonObject[] running = [.. _containers.Where(static container => container.IsSet("State.Running"))];
+        bool hasOneTask = running.Length == 1 && service is { Mode: ServiceMode.Replicated, Replicas: 1 };
+        foreach (Mount mount in AnonymousMounts(running))
+        {
+            if (hasOneTask)
+            {
+                mounts.Remove(mount);
+                mounts.Add(
+                    volumes.AddAnonymous(
+                        service.Name,
+                        mount,
+                        VolumeTranslator.MountedAt(mount.Target, running),
+                        remarks
+                    )
+                );
+            }
+            else
+            {
+                remarks.Note(
+                    $"the anonymous volume at {mount.Target} is not copied: as in Swarm, each new task gets an empty one"
+                );
+            }
+        }
+
+        return [.. mounts];
     }
 
     private Mount Translate(Mount mount, VolumeTranslator volumes)
@@ -69,21 +93,18 @@ internal sealed class SwarmMounts(ServiceSpec service, DockerObjects docker, Rem
     }
 
     /// <summary>Only containers show the volumes that an image declares.</summary>
-    private void NoteAnonymousVolumes()
-    {
-        IEnumerable<string> paths = _containers
-            .Where(static container => container.IsSet("State.Running"))
+    private IEnumerable<Mount> AnonymousMounts(JsonObject[] running) =>
+        running
             .SelectMany(static container => container.Objects("Mounts"))
             .Where(static mount => VolumeTranslator.IsAnonymous(mount.TextAt("Name")))
-            .Where(mount => service.Container.Mounts.All(named => named.Source != mount.TextAt("Name")))
-            .Select(static mount => mount.TextAt("Destination"));
-        foreach (string path in paths.Order(StringComparer.Ordinal))
-        {
-            remarks.Note(
-                $"the data in {path} is lost, also for --undo: Swarm deletes an anonymous volume with its task"
-            );
-        }
-    }
+            .Select(static mount => mount.TextAt("Destination"))
+            .Order(StringComparer.Ordinal)
+            .Select(MountAt)
+            .Where(static mount => mount is { Type: MountType.Volume, Source: "", Storage: null });
+
+    private Mount MountAt(string path) =>
+        service.Container.Mounts.FirstOrDefault(mount => VolumeTranslator.IsSamePath(mount.Target, path))
+        ?? new Mount { Type = MountType.Volume, Target = path };
 
     private static bool Uses(Mount mount, string field) =>
         mount.Source.Contains(TextRules.Placeholder, StringComparison.Ordinal)

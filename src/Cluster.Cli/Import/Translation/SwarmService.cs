@@ -75,7 +75,9 @@ internal sealed class SwarmService(JsonObject service, DockerObjects docker, Rem
         };
     }
 
-    /// <summary>In a Swarm, <c>host</c> and <c>bridge</c> have ids that <c>docker network ls</c> hides, but tasks show.</summary>
+    /// <summary>
+    /// In a Swarm, <c>host</c> and <c>bridge</c> have ids that <c>docker network ls</c> hides, but tasks show.
+    /// </summary>
     private string NetworkNameOf(string id)
     {
         JsonObject? network = docker.Networks.FirstOrDefault(one => one.TextAt("Id") == id);
@@ -98,7 +100,9 @@ internal sealed class SwarmService(JsonObject service, DockerObjects docker, Rem
         }
     }
 
-    /// <summary>A job or a one-shot service runs as soon as it is created, which could repeat a migration or a mailing.</summary>
+    /// <summary>
+    /// A job or a one-shot service runs as soon as it is created, which could repeat a migration or a mailing.
+    /// </summary>
     private ServiceSpec? WithoutRerun(ServiceSpec spec)
     {
         bool isActive = _tasks.Any(IsActive);

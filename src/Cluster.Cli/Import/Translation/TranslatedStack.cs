@@ -8,7 +8,9 @@ internal sealed record TranslatedStack
     /// <summary>The members, except for secrets and configs: those are in <see cref="Files"/>.</summary>
     public required StackSpec Spec { get; init; }
 
-    /// <summary>False for a service outside any stack. <see cref="Spec"/> then has its name and only that service.</summary>
+    /// <summary>
+    /// False for a service outside any stack. <see cref="Spec"/> then has its name and only that service.
+    /// </summary>
     public bool IsStack { get; init; } = true;
 
     /// <summary>The networks that the services use and that are not members. They must exist first.</summary>
@@ -27,7 +29,9 @@ internal sealed record TranslatedStack
     public IReadOnlyList<Remark> Obstacles { get; init; } = [];
 }
 
-/// <summary>A secret or config. Only a Swarm's configs have their content in the spec; the others must be read.</summary>
+/// <summary>
+/// A secret or config. Only a Swarm's configs have their content in the spec; the others must be read.
+/// </summary>
 /// <param name="IsMember">Whether it belongs to the stack. Otherwise it must exist first.</param>
 /// <param name="HostPath">The file on a Compose host. Empty for a Swarm.</param>
 internal sealed record TranslatedFile(SecretSpec Spec, bool IsMember, string HostPath = "");
@@ -37,6 +41,8 @@ internal sealed record TranslatedFile(SecretSpec Spec, bool IsMember, string Hos
 /// <param name="Services">The services that mount it, by their names in the cluster.</param>
 internal sealed record TranslatedVolume(string Source, string Name, Labels Labels, ValueList<string> Services);
 
-/// <summary>A line of the plan. Both parts contain text from the source, which must be escaped for a terminal.</summary>
+/// <summary>
+/// A line of the plan. Both parts contain text from the source, which must be escaped for a terminal.
+/// </summary>
 /// <param name="Subject">Such as <c>service shop_db</c>.</param>
 internal sealed record Remark(string Subject, string Text);

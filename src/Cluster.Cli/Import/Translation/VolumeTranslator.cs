@@ -5,7 +5,9 @@ using Cluster.Model.Volumes;
 
 namespace Cluster.Cli.Import.Translation;
 
-/// <summary>Matches the volume mounts of one stack with Docker's volumes, and lists those whose data must be copied.</summary>
+/// <summary>
+/// Matches the volume mounts of one stack with Docker's volumes, and lists those whose data must be copied.
+/// </summary>
 /// <param name="stack">Null for a service outside any stack.</param>
 internal sealed class VolumeTranslator(string? stack, DockerObjects docker)
 {
@@ -22,12 +24,14 @@ internal sealed class VolumeTranslator(string? stack, DockerObjects docker)
     public static bool IsAnonymous(string name) =>
         name.Length == AnonymousNameLength && name.All(char.IsAsciiHexDigitLower);
 
+    public static bool IsSamePath(string one, string other) => SlashPath.Clean(one) == SlashPath.Clean(other);
+
     /// <summary>Returns the names of the volumes that the containers have at a path.</summary>
     public static string[] MountedAt(string target, IEnumerable<JsonObject> containers) =>
         [
             .. containers
                 .SelectMany(static container => container.Objects("Mounts"))
-                .Where(mount => mount.TextAt("Destination") == target.TrimEnd('/'))
+                .Where(mount => IsSamePath(mount.TextAt("Destination"), target))
                 .Select(static mount => mount.TextAt("Name"))
                 .Distinct(),
         ];
@@ -76,7 +80,7 @@ internal sealed class VolumeTranslator(string? stack, DockerObjects docker)
     public Mount AddAnonymous(string service, Mount mount, string[] sources, Remarks remarks)
     {
         string name = service + string.Concat(mount.Target.Select(static c => char.IsAsciiLetterOrDigit(c) ? c : '_'));
-        Labels labels = Labels.Empty.With(StackRecord.Label, stack ?? service);
+        Labels labels = stack is null ? mount.VolumeLabels : mount.VolumeLabels.With(StackRecord.Label, stack);
         if (sources is [var only])
         {
             // With volumes_from, another service may have named it already.
@@ -100,7 +104,9 @@ internal sealed class VolumeTranslator(string? stack, DockerObjects docker)
         return WithActualStorage(mount with { Source = name, VolumeLabels = labels }, sources, remarks);
     }
 
-    /// <summary>Docker ignores a mount's driver options if the volume exists, so the volume says where the data is.</summary>
+    /// <summary>
+    /// Docker ignores a mount's driver options if the volume exists, so the volume says where the data is.
+    /// </summary>
     private Mount WithActualStorage(Mount mount, string[] sources, Remarks remarks)
     {
         JsonObject[] volumes = [.. sources.SelectMany(source => _existing[source])];

@@ -144,6 +144,7 @@ internal sealed class CliRoot(CliContext context, string? typedWord)
         Noun("debug", "Show internal state for troubleshooting", () =>
             [new DebugMemoryCommand(context), new DebugOwnedCommand(context), new DebugRaftCommand(context)]),
         new Maintenance.UpgradeCommand(context),
+        new Import.ImportCommand(context),
         new Ssh.DialStdioCommand(context),
         new Problems.StatusCommand(context),
         new ExplainCommand(context),

@@ -26,11 +26,15 @@ internal sealed class ImageLoadCommand : CliCommand
     {
         await using Stream archive = Open(flags.GetValue(_input));
         bool isQuiet = flags.GetValue(_quiet);
-        IEnumerable<string> references = daemon.IsRemote
-            ? await ManagerFailover.RunAsync(Context, daemon, () => LoadOnManagerAsync(daemon, archive, isQuiet, ct), archive.CanSeek, ct)
-            : await LoadHereAsync(daemon, archive, ct);
+        IEnumerable<string> references = await LoadAsync(Context, daemon, archive, isQuiet, ct);
         foreach (string reference in references) await Output.WriteLineAsync(isQuiet ? reference : ImageText.Loaded(reference));
     }
+
+    /// <summary>Returns the references of the loaded images.</summary>
+    public static Task<IEnumerable<string>> LoadAsync(CliContext context, DaemonConnection daemon, Stream archive, bool isQuiet, CancellationToken ct) =>
+        daemon.IsRemote
+            ? ManagerFailover.RunAsync(context, daemon, () => LoadOnManagerAsync(context, daemon, archive, isQuiet, ct), archive.CanSeek, ct)
+            : LoadHereAsync(daemon, archive, ct);
 
     private static async Task<IEnumerable<string>> LoadHereAsync(DaemonConnection daemon, Stream archive, CancellationToken ct)
     {
@@ -39,11 +43,12 @@ internal sealed class ImageLoadCommand : CliCommand
     }
 
     /// <summary>Sends only the parts that no earlier archive has brought to the manager.</summary>
-    private async Task<IEnumerable<string>> LoadOnManagerAsync(DaemonConnection daemon, Stream archive, bool isQuiet, CancellationToken ct)
+    private static async Task<IEnumerable<string>> LoadOnManagerAsync(
+        CliContext context, DaemonConnection daemon, Stream archive, bool isQuiet, CancellationToken ct)
     {
         if (archive.CanSeek) archive.Position = 0; // this may be a second attempt
         using TurnTakingCall<TransferRequest, LoadArchiveResponse> call = new(daemon.Archives.LoadArchive(cancellationToken: ct));
-        using TransferProgress progress = new(Context, daemon.Manager, isQuiet);
+        using TransferProgress progress = new(context, daemon.Manager, isQuiet);
         TransferSender sender = new(call.SendAsync, async token => (await call.ReadAsync(token)).Needs, progress);
         await sender.SendAsync(Chunker.Split(archive).Select(ContentPart.OfChunk), ct);
         progress.EndArchive();

@@ -33,7 +33,8 @@ internal sealed class RestorePlan
     )
     {
         _state = state;
-        Successions = new SuccessorChoice(state, volumes, nodes).Choose(progress.Successors);
+        ServiceSpec[] saved = [.. state.Services.Select(static service => service.Spec)];
+        Successions = new SuccessorChoice(state.Nodes, saved, volumes, nodes).Choose(progress.Successors);
         Nodes = [.. nodes.Select(WithInheritedLabels)];
         Services =
         [

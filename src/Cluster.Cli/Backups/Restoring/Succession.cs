@@ -11,11 +11,13 @@ namespace Cluster.Cli.Backups.Restoring;
 internal sealed record Succession(NodeRecord Old, string Successor);
 
 /// <summary>Chooses a successor for each old node. Several old nodes may get the same one. Pure.</summary>
-/// <param name="state">The state of the backup.</param>
+/// <param name="oldNodes">The nodes to replace.</param>
+/// <param name="services">The services that ran on them.</param>
 /// <param name="volumes">The volumes to restore.</param>
 /// <param name="nodes">The new nodes; at least one.</param>
 internal sealed class SuccessorChoice(
-    SavedState state,
+    IReadOnlyList<NodeRecord> oldNodes,
+    IReadOnlyList<ServiceSpec> services,
     IReadOnlyList<SavedVolume> volumes,
     IReadOnlyList<NodeRecord> nodes
 )
@@ -34,8 +36,8 @@ internal sealed class SuccessorChoice(
     {
         NodeRecord[] byImportance =
         [
-            .. state
-                .Nodes.OrderByDescending(old => VolumesOf(old).Count())
+            .. oldNodes
+                .OrderByDescending(old => VolumesOf(old).Count())
                 .ThenBy(static old => old.Spec.Name, StringComparer.Ordinal),
         ];
         foreach (NodeRecord old in byImportance)
@@ -87,9 +89,9 @@ internal sealed class SuccessorChoice(
             return 0;
         }
 
-        return state
-            .Services.Where(service => users.Contains(service.Spec.Name))
-            .Sum(service => Constraints.UnmetOn(inPlace, service.Spec.Placement.Constraints).Count());
+        return services
+            .Where(service => users.Contains(service.Name))
+            .Sum(service => Constraints.UnmetOn(inPlace, service.Placement.Constraints).Count());
     }
 
     private List<NodeRecord> PredecessorsOf(NodeRecord node) => _predecessors[node.Spec.Name];

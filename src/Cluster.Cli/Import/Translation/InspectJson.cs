@@ -19,6 +19,9 @@ internal static class InspectJson
 
     public static JsonObject ObjectAt(this JsonNode? json, string path) => json.At(path) as JsonObject ?? [];
 
+    public static JsonObject[] ObjectsAt(this JsonNode? json, string path) =>
+        [.. (json.At(path) as JsonArray ?? []).OfType<JsonObject>()];
+
     public static JsonObject CopyAt(this JsonNode? json, string path) => json.ObjectAt(path).DeepClone().AsObject();
 
     public static Labels MapAt(this JsonNode? json, string path) =>

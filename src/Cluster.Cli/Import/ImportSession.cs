@@ -1,0 +1,64 @@
+using Cluster.Cli.Import.Progress;
+using Cluster.Cli.Import.Source;
+using Cluster.Cli.Ssh;
+
+namespace Cluster.Cli.Import;
+
+/// <summary>What the parts of one command share: both sides, the journal, and the user.</summary>
+internal sealed record ImportSession(
+    CliContext Context,
+    ImportOptions Options,
+    DaemonConnection Daemon,
+    SourceHosts Hosts,
+    ImportJournal Journal
+)
+{
+    private readonly Lock _noting = new();
+
+    /// <summary>The period is short, because some waits are downtime.</summary>
+    public Polling Polling => new(Context, Options.Timeout) { Period = TimeSpan.FromMilliseconds(50) };
+
+    /// <summary>Prints a line, and indented ones below it.</summary>
+    public async Task PrintAsync(string line, params IEnumerable<string> details)
+    {
+        await Context.Output.WriteLineAsync(Visible.Value(line));
+        foreach (string detail in details)
+        {
+            await Context.Output.WriteLineAsync($"  {Visible.Value(detail)}");
+        }
+
+        await Context.Output.FlushAsync(CancellationToken.None);
+    }
+
+    /// <summary>Prints a line on standard error, from any thread.</summary>
+    public void Note(string line)
+    {
+        lock (_noting)
+        {
+            Context.Error.WriteLine(line);
+        }
+    }
+
+    /// <summary>Returns false in a dry run.</summary>
+    /// <exception cref="CliException">The user has not agreed.</exception>
+    public async Task<bool> ConfirmAsync(string question, CancellationToken ct)
+    {
+        if (Options.IsDryRun)
+        {
+            return false;
+        }
+
+        if (Options.IsConfirmed)
+        {
+            return true;
+        }
+
+        if (!Context.IsInputTerminal)
+        {
+            throw new CliException("there is no terminal to confirm the plan, so nothing was changed: use --yes");
+        }
+
+        await Confirmation.AskAsync(Context, question, "changed", ct);
+        return true;
+    }
+}

@@ -1,0 +1,101 @@
+using Cluster.Cli.Import.Source;
+using Cluster.Cli.Import.Translation;
+using Cluster.Model.Objects;
+using Cluster.Model.Placement;
+using Cluster.Model.Specs;
+
+namespace Cluster.Cli.Import.Planning;
+
+/// <param name="Pin">For an image that is copied, the digest is still missing.</param>
+/// <param name="Holder">The node to copy it from, or null if the cluster pulls it.</param>
+/// <param name="Id">Its id on that node.</param>
+internal sealed record PlannedImage(PinnedImage Pin, SourceNode? Holder = null, string Id = "");
+
+/// <summary>Finds out how the cluster gets exactly the image that a service runs, wherever its tag points by now.</summary>
+internal sealed class ImageChoice(ImportSession session, SourceState source, ImportPlan plan)
+{
+    public async Task AddAsync(ServiceSpec service, CancellationToken ct)
+    {
+        PlannedImage image = await ChooseAsync(service, ct);
+        plan.Images[service.Name] = image;
+        string origin = image.Holder is null ? "from its registry" : $"copied from {image.Holder.Name}";
+        plan.Findings.Actions.Add($"image {HumanText.ImageName(image.Pin.Reference)}: {origin}");
+
+        NodeRecord[] nodes = plan.Placement.NodesFor(service);
+        if (nodes.Length > 0 && !nodes.Any(node => image.Pin.Platforms.Suit(node.Description)))
+        {
+            throw new CliException(
+                $"its image is for {string.Join(", ", image.Pin.Platforms)}, unlike its new nodes: use --map"
+            );
+        }
+
+        if (source.ReplicasOf(service.Name).DistinctBy(static replica => replica.Json.TextAt("Image")).Count() > 1)
+        {
+            plan.Findings.Differences.Add(
+                $"service {service.Name} runs several images: all replicas get that of the newest"
+            );
+        }
+    }
+
+    private async Task<PlannedImage> ChooseAsync(ServiceSpec service, CancellationToken ct)
+    {
+        ImageReference name = ImageReference.Parse(service.Container.Image).OrFail();
+        SourceContainer? replica = source.ReplicasOf(service.Name).FirstOrDefault();
+        foreach (SourceNode node in replica is null ? session.Hosts.Reachable : [replica.Node])
+        {
+            string wanted = replica?.Json.TextAt("Image") ?? service.Container.Image;
+            if (await session.Hosts.On(node.Id).FindAsync($"images/{wanted}/json", ct) is { } image)
+            {
+                return await ChooseAsync(service, name, node, image, ct);
+            }
+        }
+
+        return await FindInRegistryAsync(name.Familiar, ct)
+            ?? throw new CliException(
+                $"no node of the source has {name}, and the cluster cannot pull it: see 'cluster registry login'"
+            );
+    }
+
+    private async Task<PlannedImage> ChooseAsync(
+        ServiceSpec service,
+        ImageReference name,
+        SourceNode node,
+        JsonObject image,
+        CancellationToken ct
+    )
+    {
+        string[] digests =
+        [
+            .. image
+                .TextsAt("RepoDigests")
+                .Where(text => text.StartsWith($"{name.FamiliarName}@", StringComparison.Ordinal))
+                .Select(static text => text.Split('@')[1]),
+        ];
+        string tagged = name.Familiar.Split('@')[0];
+        if (digests.Length > 0)
+        {
+            string? digest = digests.Contains(name.Digest) ? name.Digest : digests[0];
+            if (await FindInRegistryAsync($"{tagged}@{digest}", ct) is { } pulled)
+            {
+                return pulled;
+            }
+
+            plan.Findings.Differences.Add(
+                $"the cluster cannot pull {tagged}: later updates may need 'cluster registry login {name.Domain}'"
+            );
+        }
+
+        string tag = name is { IsName: true, Id: null } ? tagged : $"imported:{service.Name}";
+        ImagePlatform platform = new(image.TextAt("Os"), image.TextAt("Architecture"));
+        return new PlannedImage(new PinnedImage(tag, [platform]), node, image.TextAt("Id"));
+    }
+
+    /// <summary>The managers know the platforms of an image only if they could read its manifest.</summary>
+    private async Task<PlannedImage?> FindInRegistryAsync(string reference, CancellationToken ct)
+    {
+        PinnedImage pin = (
+            await ImagePins.GetAsync(session.Daemon, static _ => { }, [reference], preferKnown: false, ct)
+        )[reference];
+        return pin.Platforms.IsEmpty ? null : new PlannedImage(pin);
+    }
+}

@@ -1,0 +1,152 @@
+using Cluster.Cli.Import.Data;
+using Cluster.Cli.Import.Progress;
+using Cluster.Cli.Import.Source;
+using Cluster.Cli.Import.Steps;
+using Cluster.Cli.Import.Translation;
+using Cluster.Cli.Routes;
+using Cluster.Model.Specs;
+
+namespace Cluster.Cli.Import.Planning;
+
+/// <summary>Makes and prints the plans of one command. It changes nothing on either side.</summary>
+internal sealed class ImportPlanner(ImportSession session, SourceState source, TargetState target)
+{
+    /// <summary>The bytes that each new node gets, in all plans so far.</summary>
+    private readonly Dictionary<string, long> _incoming = [];
+
+    /// <param name="selected">The stacks to import.</param>
+    /// <param name="staying">The stacks that keep running at the source.</param>
+    /// <exception cref="CliException">There are obstacles.</exception>
+    public async Task<List<ImportPlan>> PlanAsync(
+        TranslatedStack[] selected,
+        TranslatedStack[] staying,
+        CancellationToken ct
+    )
+    {
+        List<TranslatedStack> stacks = [];
+        foreach (TranslatedStack stack in selected)
+        {
+            StackSpec spec = await TraefikStacks.WithoutTraefikAsync(
+                session.Daemon,
+                session.Context,
+                stack.Spec,
+                isRequested: false,
+                ct
+            );
+            stacks.Add(stack with { Spec = spec });
+        }
+
+        ImportRecord? earlier = session.Journal.Records.LastOrDefault(record => record.ClusterId == target.Id);
+        NodeMap nodes = new(
+            source,
+            target,
+            [.. stacks.SelectMany(static stack => stack.Spec.Services)],
+            session.Options.Successors,
+            earlier?.Successors
+        );
+        await session.PrintAsync("nodes", nodes.Describe().Lines);
+
+        List<ImportPlan> plans = [];
+        foreach (TranslatedStack[] together in StackGroups.Of(stacks))
+        {
+            ImportPlan plan = new(together, source, target, nodes, session.Options.AcceptedBinds);
+            plan.Findings.Differences.AddRange(
+                from stack in together
+                from other in staying
+                from shared in StackGroups.Shared(stack, other)
+                select $"{shared} is no longer shared with {other.Spec.Name}, unless you import both together"
+            );
+            await CheckAsync(plan, ct);
+            await session.PrintAsync($"import {plan.Record.Name}", plan.Findings.Lines);
+            plans.Add(plan);
+        }
+
+        foreach (
+            string left in LeftBehind([.. selected, .. staying]).Concat(staying.Select(static stack => stack.Spec.Name))
+        )
+        {
+            await session.PrintAsync($"not imported: {left}");
+        }
+
+        string? obstacle = plans.SelectMany(static plan => plan.Findings.Obstacles).FirstOrDefault();
+        return obstacle is null
+            ? plans
+            : throw new CliException($"the plan has obstacles, so it was not started. The first: {obstacle}");
+    }
+
+    private async Task CheckAsync(ImportPlan plan, CancellationToken ct)
+    {
+        // The managers would only repeat an obstacle that is already known.
+        foreach (TranslatedStack stack in plan.Findings.Obstacles.Count == 0 ? plan.Stacks : [])
+        {
+            await plan.Findings.CheckAsync("the managers' dry run", () => TryDeployAsync(plan, stack, ct), ct);
+        }
+
+        ImageChoice images = new(session, source, plan);
+        foreach (ServiceSpec service in plan.Services)
+        {
+            await plan.Findings.CheckAsync($"service {service.Name}", () => images.AddAsync(service, ct), ct);
+        }
+
+        foreach (ImportedVolume copy in plan.Record.Volumes)
+        {
+            await plan.Findings.CheckAsync($"volume {copy.Name}", () => MeasureAsync(plan, copy, ct), ct);
+        }
+    }
+
+    /// <summary>Their warnings are left out: they assume nodes without the new labels, and ports that Docker keeps.</summary>
+    private async Task TryDeployAsync(ImportPlan plan, TranslatedStack stack, CancellationToken ct) =>
+        await NewServices.DeployAsync(session.Daemon, plan.TrialOf(stack), isDryRun: true, ct);
+
+    private async Task MeasureAsync(ImportPlan plan, ImportedVolume copy, CancellationToken ct)
+    {
+        SyncCheck check = await VolumeTransfer.CreateSync(session, copy).CheckAsync(ct);
+        string from = source.Nodes.First(node => node.Id == copy.SourceNodeId).Name;
+        plan.Findings.Actions.Add(
+            $"volume {copy.Name}: {HumanText.DecimalSize(check.SizeBytes)}, {from} -> {copy.Node}"
+        );
+
+        long total = _incoming.GetValueOrDefault(copy.Node) + (check.TargetHasFiles ? 0 : check.SizeBytes);
+        _incoming[copy.Node] = total;
+        if (total > check.FreeBytes)
+        {
+            throw new CliException(
+                $"the volumes for {copy.Node} need {HumanText.DecimalSize(total)}, and it has "
+                    + $"{HumanText.DecimalSize(check.FreeBytes)}: free some space, or use --map"
+            );
+        }
+    }
+
+    /// <summary>Returns what belongs to no stack, and so to no import.</summary>
+    private IEnumerable<string> LeftBehind(TranslatedStack[] stacks)
+    {
+        IEnumerable<string> volumes = stacks
+            .SelectMany(static stack => stack.Volumes)
+            .Select(static volume => volume.Source)
+            .Concat(
+                session.Journal.Records.SelectMany(static record => record.Volumes).Select(static copy => copy.Name)
+            );
+        IEnumerable<string> files = stacks
+            .SelectMany(static stack => stack.Files)
+            .Select(static file => file.Spec.Name)
+            .Concat(target.Files.Select(static file => file.Name))
+            .Append(JournalMarker.Name);
+        return
+        [
+            .. source
+                .Nodes.Where(static node => node.Failure is not null)
+                .Select(static node => $"anything on {node.Name}, because {node.Failure}"),
+            .. source
+                .Containers.Where(static one => one.Service is null)
+                .Select(static one => $"container {one.Name} on {one.Node.Name}"),
+            .. source
+                .Volumes.ExceptBy(volumes, static one => one.Name)
+                .Select(static one => $"data of volume {one.Name} on {one.Node.Name}"),
+            .. source
+                .Objects.Secrets.Concat(source.Objects.Configs)
+                .Select(static file => file.TextAt("Spec.Name"))
+                .Except(files)
+                .Select(static name => $"unused secret or config {name}"),
+        ];
+    }
+}

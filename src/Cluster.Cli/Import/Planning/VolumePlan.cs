@@ -1,0 +1,161 @@
+using Cluster.Cli.Import.Progress;
+using Cluster.Cli.Import.Source;
+using Cluster.Cli.Import.Translation;
+using Cluster.Model.Specs;
+
+namespace Cluster.Cli.Import.Planning;
+
+/// <summary>Decides which volumes of the source have the real data, and where they go. Pure.</summary>
+/// <param name="services">The services that stop together.</param>
+internal sealed class VolumePlan(
+    SourceState source,
+    TargetState target,
+    NodeMap nodes,
+    IReadOnlyList<string> services,
+    Findings findings
+)
+{
+    private readonly List<ImportedVolume> _copies = [];
+    private readonly List<(string Service, string Node)> _places = [];
+
+    public IReadOnlyList<ImportedVolume> Copies => _copies;
+
+    /// <summary>Returns the new nodes that get data of the service.</summary>
+    public string[] NodesOf(string service) =>
+        [.. _places.Where(place => place.Service == service).Select(static place => place.Node).Distinct()];
+
+    public void Add(IReadOnlyList<TranslatedVolume> volumes)
+    {
+        foreach (
+            IGrouping<(string, string), TranslatedVolume> uses in volumes.GroupBy(static volume =>
+                (volume.Source, volume.Name)
+            )
+        )
+        {
+            TranslatedVolume volume = uses.First() with { Services = [.. uses.SelectMany(static use => use.Services)] };
+            foreach (SourceVolume original in ChooseOriginals(volume))
+            {
+                Add(volume, original);
+                CheckOtherUsers(original);
+            }
+        }
+
+        foreach (string name in volumes.Select(static volume => volume.Name).Distinct())
+        {
+            CheckNamesakes(name);
+        }
+    }
+
+    /// <summary>Swarm leaves a volume of the same name on every node where a task has ever run.</summary>
+    private SourceVolume[] ChooseOriginals(TranslatedVolume volume)
+    {
+        SourceVolume[] all = [.. source.Volumes.Where(one => one.Name == volume.Source)];
+        SourceContainer[] users =
+        [
+            .. volume.Services.SelectMany(source.ReplicasOf).Where(replica => all.Any(replica.Mounts)),
+        ];
+        if (users.Any(static user => user.IsRunning || !user.IsTask))
+        {
+            SourceVolume[] used = [.. all.Where(one => users.Any(user => user.Mounts(one)))];
+            findings.Differences.AddRange(
+                all.Except(used)
+                    .Select(static left =>
+                        $"volume {left.Name} on {left.Node.Name} is not copied: no task uses it there"
+                    )
+            );
+            return used;
+        }
+
+        foreach (SourceNode node in source.Nodes.Where(static node => node.Failure is not null))
+        {
+            findings.Obstacles.Add($"volume {volume.Source} may be on any node, and {node.Failure}");
+        }
+
+        if (all.Length <= 1)
+        {
+            return all;
+        }
+
+        findings.Obstacles.Add(
+            $"volume {volume.Source} is on {string.Join(" and ", all.Select(static one => one.Node.Name))}, and no running "
+                + "task shows which has the data: start its service on the right node"
+        );
+        return [];
+    }
+
+    private void Add(TranslatedVolume volume, SourceVolume original)
+    {
+        Labels labels = volume.Labels.With(TargetState.SourceLabel, source.Id);
+        ImportedVolume copy = new(
+            original.Node.Id,
+            original.Directory,
+            nodes.Successors[original.Node.Id],
+            volume.Name,
+            labels.Items
+        );
+        if (_copies.Exists(other => other.Name == copy.Name && other.Node == copy.Node))
+        {
+            findings.Obstacles.Add(
+                $"{copy} would get the data of several nodes: give each its own successor with --map"
+            );
+            return;
+        }
+
+        if (target.FindConflict(copy) is { } conflict)
+        {
+            findings.Obstacles.Add($"{conflict}: an import overwrites only its own unused volumes");
+        }
+        else if (target.Find(copy) is not null)
+        {
+            findings.Differences.Add(
+                $"{copy} is from an earlier import and is replaced; what services wrote to it stays as a snapshot"
+            );
+        }
+
+        _copies.Add(copy);
+        foreach (string service in volume.Services)
+        {
+            SourceContainer[] replicas = [.. source.ReplicasOf(service)];
+            if (replicas.Length == 0 || replicas.Any(replica => replica.Mounts(original)))
+            {
+                _places.Add((service, copy.Node));
+            }
+        }
+    }
+
+    private void CheckOtherUsers(SourceVolume original)
+    {
+        foreach (
+            SourceContainer other in source.Containers.Where(one =>
+                one.Mounts(original) && !services.Contains(one.Service)
+            )
+        )
+        {
+            string text =
+                $"volume {original.Name} on {original.Node.Name} is also used by {other.Service ?? other.Name}";
+            if (other.IsRunning)
+            {
+                findings.Obstacles.Add($"{text}, which would keep running: stop it, or import it too");
+            }
+            else
+            {
+                findings.Differences.Add($"{text}, which is stopped and keeps the old data");
+            }
+        }
+    }
+
+    /// <summary>The scheduler would take a volume of this name on another node for the service's data.</summary>
+    private void CheckNamesakes(string name)
+    {
+        foreach (Api.V1.NodeVolumes node in target.Volumes)
+        {
+            bool exists = node.Claimed.Contains(name) || node.Volumes.Any(volume => volume.Name == name);
+            if (exists && !_copies.Exists(copy => copy.Name == name && copy.Node == node.NodeName))
+            {
+                findings.Obstacles.Add(
+                    $"volume {name} already exists on {node.NodeName}, and could be mounted instead: remove it"
+                );
+            }
+        }
+    }
+}

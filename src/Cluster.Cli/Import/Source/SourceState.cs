@@ -1,0 +1,83 @@
+using Cluster.Cli.Import.Translation;
+using Cluster.Model.Specs;
+
+namespace Cluster.Cli.Import.Source;
+
+/// <summary>What the source has at one moment. Services go by their names in the cluster.</summary>
+/// <param name="Id">Identifies the Swarm, or the Docker of a Compose host.</param>
+internal sealed record SourceState(string Id, IReadOnlyList<SourceNode> Nodes, DockerObjects Objects)
+{
+    public IReadOnlyList<SourceContainer> Containers { get; init; } = [];
+
+    public IReadOnlyList<SourceVolume> Volumes { get; init; } = [];
+
+    /// <summary>Returns null for a service of Compose.</summary>
+    public JsonObject? FindSwarmService(string name) =>
+        Objects.Services.FirstOrDefault(service => service.TextAt("Spec.Name") == name);
+
+    public IEnumerable<JsonObject> RunningTasksOf(string service)
+    {
+        string id = FindSwarmService(service).TextAt("ID");
+        return Objects.Tasks.Where(task => task.TextAt("ServiceID") == id && task.TextAt("Status.State") == "running");
+    }
+
+    public IEnumerable<SourceContainer> ContainersOf(string service) =>
+        Containers.Where(container => container.Service == service);
+
+    /// <summary>Returns the container that runs, or ran last, for each replica. The newest running one comes first.</summary>
+    public IEnumerable<SourceContainer> ReplicasOf(string service) =>
+        ContainersOf(service)
+            .OrderByDescending(static container => container.IsRunning)
+            .ThenByDescending(static container => container.Json.TextAt("State.StartedAt"), StringComparer.Ordinal)
+            .DistinctBy(static container => container.Replica);
+
+    public bool Runs(string service) =>
+        ContainersOf(service).Any(static container => container.IsRunning) || RunningTasksOf(service).Any();
+}
+
+/// <summary>A node of the Swarm, or the Compose host.</summary>
+internal sealed record SourceNode(string Id, string Name)
+{
+    public Labels Labels { get; init; } = Labels.Empty;
+
+    public bool IsManager { get; init; }
+
+    /// <summary>Whether Swarm can start tasks on it.</summary>
+    public bool IsActive { get; init; }
+
+    /// <summary>Why its containers and volumes are unknown, or null.</summary>
+    public string? Failure { get; init; }
+
+    /// <summary>The id of the Cluster node on the same machine, or empty.</summary>
+    public string ClusterNodeId { get; init; } = "";
+}
+
+internal sealed record SourceVolume(SourceNode Node, string Name, string Directory);
+
+/// <param name="Service">Null if it belongs to no service that can be imported.</param>
+internal sealed record SourceContainer(SourceNode Node, string? Service, JsonObject Json)
+{
+    /// <summary>Marks a container that never runs, and exists only so that Docker keeps its volumes.</summary>
+    public const string KeeperLabel = "cluster.import.keeps";
+
+    public string Id => Json.TextAt("Id");
+
+    public string Name => Json.TextAt("Name").TrimStart('/');
+
+    public bool IsRunning => Json.IsSet("State.Running");
+
+    public bool IsTask => Json.MapAt("Config.Labels").Get(SwarmService.ContainerLabel) is not null;
+
+    /// <summary>Swarm names a container SERVICE.SLOT.TASK.</summary>
+    public string Replica => IsTask ? Path.GetFileNameWithoutExtension(Name) : Name;
+
+    public IEnumerable<VolumeMount> VolumeMounts =>
+        Json.ObjectsAt("Mounts")
+            .Where(static mount => mount.TextAt("Type") == "volume")
+            .Select(static mount => new VolumeMount(mount.TextAt("Name"), mount.TextAt("Destination")));
+
+    public bool Mounts(SourceVolume volume) =>
+        Node.Id == volume.Node.Id && VolumeMounts.Any(mount => mount.Volume == volume.Name);
+}
+
+internal sealed record VolumeMount(string Volume, string Target);

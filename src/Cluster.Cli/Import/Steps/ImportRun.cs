@@ -1,0 +1,178 @@
+using Cluster.Cli.Import.Planning;
+using Cluster.Cli.Import.Progress;
+using Cluster.Cli.Import.Source;
+using Cluster.Cli.Import.Translation;
+using Cluster.Model.States;
+
+namespace Cluster.Cli.Import.Steps;
+
+/// <summary>Takes stacks that move together through the steps of an import.</summary>
+internal sealed class ImportRun(ImportSession session, ImportRecord record)
+{
+    private ImportRecord _record = record;
+
+    public Task StartAsync(ImportPlan plan, CancellationToken ct) =>
+        WithAdviceAsync(async () =>
+        {
+            VolumeTransfer volumes = new(session, _record.Volumes);
+            await PrepareAsync(plan, volumes, ct);
+            await CopyLiveAsync(volumes, ct);
+            await StopAndCopyAsync(volumes, ct);
+            await StartNewServicesAsync(ct);
+        });
+
+    /// <summary>Continues an import that was interrupted after its preparation.</summary>
+    public Task ResumeAsync(CancellationToken ct) =>
+        WithAdviceAsync(async () =>
+        {
+            (SourceState source, TargetState target) = await ReadUnchangedAsync(ct);
+            if (_record.Phase == ImportPhase.Stopping)
+            {
+                VolumeTransfer volumes = new(session, _record.Volumes);
+                await volumes.KeepReplacedDataAsync(target, _record.Volumes, ct);
+                if (_record.Services.Any(source.Runs))
+                {
+                    await CopyLiveAsync(volumes, ct);
+                }
+
+                await StopAndCopyAsync(volumes, ct);
+            }
+
+            await StartNewServicesAsync(ct);
+        });
+
+    private async Task PrepareAsync(ImportPlan plan, VolumeTransfer volumes, CancellationToken ct)
+    {
+        (SourceState source, TargetState target) = await ReadUnchangedAsync(ct);
+        await JournalMarker.CreateAsync(session.Hosts.Main, ct);
+        IEnumerable<ImportRecord> interrupted = session.Journal.Records.Where(one =>
+            one.Phase == ImportPhase.Preparing && one.ClusterId == target.Id
+        );
+        await volumes.KeepReplacedDataAsync(target, [.. interrupted.SelectMany(static one => one.Volumes)], ct);
+        await SaveAsync(_record, ct);
+
+        ObjectTransfer objects = new(
+            session.Daemon,
+            plan,
+            target,
+            new SourceSecrets(session.Hosts, source, session.Polling)
+        );
+        await BeginAsync("labeling nodes");
+        await objects.LabelNodesAsync(ct);
+        await BeginAsync("creating networks");
+        await objects.CreateNetworksAsync(ct);
+        await BeginAsync("creating configs");
+        await objects.CreateFilesAsync(SecretKind.Config, ct);
+        await BeginAsync("creating secrets");
+        await objects.CreateFilesAsync(SecretKind.Secret, ct);
+        await BeginAsync("copying images");
+        _record = _record with { Deployments = await new ImageTransfer(session, plan).RunAsync(ct) };
+
+        // Stacks that this command has imported since the plan may have taken a port.
+        foreach (Deployment deployment in _record.Deployments.Where(static one => one.IsStack))
+        {
+            await NewServices.DeployAsync(session.Daemon, deployment.ToSpec(), isDryRun: true, ct);
+        }
+    }
+
+    private async Task CopyLiveAsync(VolumeTransfer volumes, CancellationToken ct)
+    {
+        await BeginAsync("copying volumes");
+        await volumes.CopyLiveAsync(ct);
+        await new NewServices(session, _record).WaitForVolumesAsync(ct);
+    }
+
+    private async Task StopAndCopyAsync(VolumeTransfer volumes, CancellationToken ct)
+    {
+        (SourceState source, _) = await ReadUnchangedAsync(ct);
+
+        // A resume stores its record again, which proves that it still has the lock.
+        await SaveAsync(_record.Phase == ImportPhase.Preparing ? BeforeStop(source) : _record, ct);
+        OldServices old = new(session.Hosts, _record, session.Polling);
+        await BeginAsync("stopping the old services");
+        await old.StopAsync(source, ct);
+
+        await BeginAsync("copying the last changes");
+        ImportedVolume[] copied = await volumes.CopyFinalAsync(ct);
+        if (await old.FindRunningAsync(ct) is { } running)
+        {
+            throw new CliException($"the old services were started during the last copy ({running})");
+        }
+
+        await SaveAsync(
+            _record with
+            {
+                Phase = ImportPhase.Starting,
+                Volumes = copied,
+                StartedAt = session.Context.Time.GetUtcNow(),
+            },
+            ct
+        );
+    }
+
+    private async Task StartNewServicesAsync(CancellationToken ct)
+    {
+        NewServices services = new(session, _record);
+        await BeginAsync("starting the new services");
+        await services.StartAsync(ct);
+        await BeginAsync("waiting for the new services");
+        await services.WaitAsync(ct);
+        await SaveAsync(_record with { Phase = ImportPhase.Imported }, ct);
+        await BeginAsync("imported");
+    }
+
+    /// <summary>Returns the record with all that an undo restores.</summary>
+    private ImportRecord BeforeStop(SourceState source) =>
+        _record with
+        {
+            Phase = ImportPhase.Stopping,
+            SwarmServices =
+            [
+                .. _record
+                    .Services.Select(source.FindSwarmService)
+                    .OfType<JsonObject>()
+                    .Where(static service => !OldService.IsJob(service))
+                    .Select(service => OldService.Capture(source, service)),
+            ],
+
+            // Compose has started them in the order of their dependencies.
+            Containers =
+            [
+                .. _record
+                    .Services.SelectMany(source.ContainersOf)
+                    .Where(static container => !container.IsTask)
+                    .OrderBy(static container => container.Json.TextAt("State.StartedAt"), StringComparer.Ordinal)
+                    .Select(OldContainer.Capture),
+            ],
+        };
+
+    /// <summary>Reads both sides again, because a prompt or a copy may have taken hours.</summary>
+    private async Task<(SourceState Source, TargetState Target)> ReadUnchangedAsync(CancellationToken ct)
+    {
+        TargetState target = await TargetState.ReadAsync(session.Daemon, ct);
+        SourceState source = await new SourceReader(session.Hosts).ReadAsync(ct);
+        return ResumeRules.FindObstacle(_record, source, target) is { } obstacle
+            ? throw new CliException(obstacle)
+            : (source, target);
+    }
+
+    private async Task SaveAsync(ImportRecord next, CancellationToken ct)
+    {
+        await session.Journal.SaveAsync(next, ct);
+        _record = next;
+    }
+
+    private Task BeginAsync(string step) => session.PrintAsync($"{_record.Name}: {step}");
+
+    private async Task WithAdviceAsync(Func<Task> runAsync)
+    {
+        try
+        {
+            await runAsync();
+        }
+        catch (Exception e) when (CliCommand.Describe(e) is { } failure)
+        {
+            throw new CliException($"{failure}; {ResumeRules.Advice(_record)}");
+        }
+    }
+}

@@ -1,0 +1,94 @@
+using Cluster.Cli.Import.Planning;
+using Cluster.Cli.Import.Source;
+using Cluster.Cli.Import.Translation;
+using Cluster.Model.Objects;
+using Cluster.Model.Specs;
+using Cluster.Model.States;
+
+namespace Cluster.Cli.Import.Steps;
+
+/// <summary>
+/// Creates the node labels, networks, configs and secrets of a plan. Members of a stack have its label, so the stack
+/// adopts them when it is deployed.
+/// </summary>
+internal sealed class ObjectTransfer(DaemonConnection daemon, ImportPlan plan, TargetState target, SourceSecrets reader)
+{
+    public async Task LabelNodesAsync(CancellationToken ct)
+    {
+        foreach (NodeRecord node in plan.Nodes.Nodes)
+        {
+            await NodeChange.ApplyAsync(daemon, node.Id.ToString(), spec => AddMissing(spec, node.Spec.Labels), ct);
+        }
+    }
+
+    public async Task CreateNetworksAsync(CancellationToken ct)
+    {
+        foreach (
+            NetworkSpec network in plan.Networks.Where(network =>
+                !HaveSameSource(network.Labels, target.Find(network)?.Labels)
+            )
+        )
+        {
+            await daemon.ChangeAsync(
+                id =>
+                    daemon.Control.CreateNetworkAsync(
+                        new() { RequestId = id, Spec = network.ToProto() },
+                        daemon.Soon(ct)
+                    ),
+                ct
+            );
+        }
+    }
+
+    public async Task CreateFilesAsync(SecretKind kind, CancellationToken ct)
+    {
+        foreach (TranslatedFile file in plan.Files.Where(file => file.Spec.Kind == kind))
+        {
+            SecretRecord? present = target.Find(file.Spec);
+            SecretRecord? earlier = HaveSameSource(file.Spec.Labels, present?.Labels) ? present : null;
+            if (earlier is not null && target.IsUsed(earlier))
+            {
+                continue;
+            }
+
+            Api.V1.FileSpec spec = (file.Spec with { Content = await reader.ReadAsync(file, ct) }).ToProto();
+            if (earlier is null)
+            {
+                await daemon.ChangeAsync(
+                    id => daemon.Control.CreateFileAsync(new() { RequestId = id, Spec = spec }, daemon.Soon(ct)),
+                    ct
+                );
+                continue;
+            }
+
+            // The original may have changed since, and a secret cannot be read back to compare it.
+            Api.V1.UpdateFileRequest update = new()
+            {
+                Kind = spec.Kind,
+                FileId = earlier.Id.ToString(),
+                Version = earlier.Meta.Version,
+                Labels = { spec.Labels },
+                Content = spec.Content,
+            };
+            await daemon.ChangeAsync(
+                id => daemon.Control.UpdateFileAsync(new(update) { RequestId = id }, daemon.Soon(ct)),
+                ct
+            );
+        }
+    }
+
+    /// <summary>If not, the object is created, and the managers refuse a name that was taken since the plan.</summary>
+    private static bool HaveSameSource(Labels wanted, Labels? present) =>
+        wanted.Get(TargetState.SourceLabel) == present?.Get(TargetState.SourceLabel);
+
+    private static bool AddMissing(Api.V1.NodeSpec spec, Labels labels)
+    {
+        bool hasAdded = false;
+        foreach ((string key, string value) in labels.Items)
+        {
+            hasAdded |= spec.Labels.TryAdd(key, value);
+        }
+
+        return hasAdded;
+    }
+}

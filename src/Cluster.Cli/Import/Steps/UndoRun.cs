@@ -1,0 +1,145 @@
+using System.Globalization;
+using Cluster.Cli.Import.Data;
+using Cluster.Cli.Import.Planning;
+using Cluster.Cli.Import.Progress;
+using Cluster.Cli.Import.Source;
+
+namespace Cluster.Cli.Import.Steps;
+
+/// <summary>Undoes an import from any phase. It calls the cluster only if the new services may have started.</summary>
+internal sealed class UndoRun(ImportSession session, ImportRecord record)
+{
+    /// <summary>Why the new services cannot be stopped, or null.</summary>
+    private string? _clusterFailure;
+
+    /// <summary>Prints what the undo would do, and which writes the old services lack.</summary>
+    /// <exception cref="CliException">It cannot succeed.</exception>
+    public async Task PlanAsync(SourceState source, CancellationToken ct)
+    {
+        if (ResumeRules.FindUndoObstacle(record, source) is { } obstacle)
+        {
+            throw new CliException($"the import of {record.Name} cannot be undone: {obstacle}");
+        }
+
+        if (record.StartedAt is not { } started)
+        {
+            await session.PrintAsync(
+                $"undo {record.Name}",
+                "the new services never started, so the old ones lack no writes"
+            );
+            return;
+        }
+
+        await TryInClusterAsync(() => RequireSameClusterAsync(ct), ct);
+        List<string> lines = [$"the old services lack all writes since {Format(started)}"];
+        foreach (ImportedVolume copy in record.Volumes)
+        {
+            lines.Add($"{copy}: {await DescribeChangesAsync(copy, ct)}");
+        }
+
+        lines.Add(
+            _clusterFailure is null
+                ? "the new services are removed, with the networks, secrets and configs of their stack; their volumes stay"
+                : $"the new services may keep running: {_clusterFailure}"
+        );
+        await session.PrintAsync($"undo {record.Name}", lines);
+    }
+
+    public async Task RunAsync(CancellationToken ct)
+    {
+        if (record.Phase != ImportPhase.Preparing)
+        {
+            await SwitchBackAsync(ct);
+        }
+
+        if (_clusterFailure is not null)
+        {
+            session.Note(
+                $"warning: the new services may still be running ({_clusterFailure}): remove {record.Name} from that cluster"
+            );
+        }
+
+        await session.Journal.RemoveAsync(record, ct);
+        if (session.Journal.Records.Count == 0)
+        {
+            await JournalMarker.RemoveAsync(session.Hosts.Main, ct);
+        }
+
+        await session.PrintAsync($"{record.Name}: undone");
+    }
+
+    private async Task SwitchBackAsync(CancellationToken ct)
+    {
+        ImportRecord undoing = record with { Phase = ImportPhase.Undoing };
+        await session.Journal.SaveAsync(undoing, ct);
+        try
+        {
+            if (record.StartedAt is not null && _clusterFailure is null)
+            {
+                await session.PrintAsync($"{record.Name}: stopping the new services");
+                await TryInClusterAsync(() => new NewServices(session, record).RemoveAsync(ct), ct);
+            }
+
+            await session.PrintAsync($"{record.Name}: starting the old services");
+            await new OldServices(session.Hosts, record, session.Polling).StartAsync(ct);
+        }
+        catch (Exception e) when (CliCommand.Describe(e) is { } failure)
+        {
+            throw new CliException($"{failure}; {ResumeRules.Advice(undoing)}");
+        }
+    }
+
+    private async Task TryInClusterAsync(Func<Task> callAsync, CancellationToken ct)
+    {
+        try
+        {
+            await callAsync();
+        }
+        catch (Exception e) when (!ct.IsCancellationRequested && CliCommand.Describe(e) is { } failure)
+        {
+            _clusterFailure = session.Options.IsForced
+                ? failure
+                : throw new CliException(
+                    $"cannot stop the new services ({failure}): --force starts the old ones anyway, so both may run"
+                );
+        }
+    }
+
+    private async Task RequireSameClusterAsync(CancellationToken ct)
+    {
+        if (await TargetState.ReadIdAsync(session.Daemon, ct) != record.ClusterId)
+        {
+            throw new CliException($"they are in another cluster, with the id {record.ClusterId}");
+        }
+    }
+
+    private async Task<string> DescribeChangesAsync(ImportedVolume copy, CancellationToken ct)
+    {
+        if (_clusterFailure is not null)
+        {
+            return "its changes are unknown";
+        }
+
+        try
+        {
+            VolumeChanges changes = await VolumeSync.ChangesSinceAsync(
+                session.Daemon,
+                copy.Node,
+                copy.Name,
+                copy.Mark,
+                ct
+            );
+            return changes.Newest is { } newest
+                ? $"changed files: {changes.Count} ({HumanText.DecimalSize(changes.SizeBytes)}), last at {Format(newest)}, "
+                    + $"such as {string.Join(", ", changes.Examples)}"
+                : "no changes so far";
+        }
+        catch (Exception e) when (!ct.IsCancellationRequested && CliCommand.Describe(e) is { } failure)
+        {
+            return $"its changes are unknown ({failure})";
+        }
+    }
+
+    private static string Format(DateTimeOffset time) =>
+        time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture);
+}

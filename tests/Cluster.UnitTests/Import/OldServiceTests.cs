@@ -1,0 +1,47 @@
+using System.Text.Json.Nodes;
+using Cluster.Cli.Import.Source;
+using Cluster.Cli.Import.Translation;
+using Xunit;
+using static Cluster.UnitTests.Import.ImportScene;
+
+namespace Cluster.UnitTests.Import;
+
+public sealed class OldServiceTests
+{
+    private readonly ImportScene _scene = new();
+
+    private JsonObject Spec => _scene.Service.ObjectAt("Spec");
+
+    [Theory]
+    [InlineData("""{"Replicated": {"Replicas": 3}}""")]
+    [InlineData("""{"Global": {}}""")]
+    public void Restores_the_spec_also_when_edits_are_repeated(string mode)
+    {
+        Spec["Mode"] = Json(mode);
+        _scene.Constrain("node.id!=id-of-a");
+        string original = Spec.ToJsonString();
+        OldService old = OldService.Capture(_scene.Source, _scene.Service);
+
+        old.Stop(Spec);
+        old.Stop(Spec);
+        Assert.Empty(Spec.ObjectsAt("EndpointSpec.Ports"));
+        old.Restore(Spec, [A.Id, B.Id]);
+        old.Restore(Spec, [A.Id, B.Id]);
+        OldService.Unpin(Spec);
+
+        Assert.Equal(original, Spec.ToJsonString());
+    }
+
+    [Fact]
+    public void Returns_a_task_to_its_node_and_its_anonymous_volume()
+    {
+        _scene.Mounts.Clear();
+        OldService old = OldService.Capture(_scene.Source, _scene.Service);
+
+        old.Stop(Spec);
+        old.Restore(Spec, [A.Id, B.Id]);
+
+        Assert.Equal("NODE.ID!=id-of-a", Assert.Single(Spec.TextsAt("TaskTemplate.Placement.Constraints")));
+        Assert.Equal("""[{"Type":"volume","Target":"/data","Source":"data"}]""", _scene.Mounts.ToJsonString());
+    }
+}

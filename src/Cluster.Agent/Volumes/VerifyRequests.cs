@@ -37,6 +37,7 @@ internal static class VerifyRequests
         {
             Id = id,
             Primary = primary,
+            Snapshot = request.Snapshot,
             Repairs = request.Repair,
         };
     }

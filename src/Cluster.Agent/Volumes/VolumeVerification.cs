@@ -10,6 +10,9 @@ public sealed record VolumeVerification(string Volume)
     /// <summary>The node with which the replica is compared. None if this node is the primary.</summary>
     public NodeId Primary { get; init; }
 
+    /// <summary>The only snapshot of users that is checked. Empty checks all.</summary>
+    public string Snapshot { get; init; } = "";
+
     /// <summary>False changes nothing.</summary>
     public bool Repairs { get; init; }
 }

@@ -12,6 +12,8 @@ public static class StackCodec
         Revision = model.Revision == RevisionStamp.None ? null : model.Revision.ToProto(),
         LeavingNetworkIds = { model.Leaving.Select(static id => id.ToString()) },
         CloneInfo = model.CloneInfo?.ToProto(),
+        Snapshots = { model.Snapshots.Select(StackSnapshotCodec.ToProto) },
+        DataRollback = model.DataRollback?.ToProto(),
         Release = model.Release?.ToProto(),
         Git = model.Git?.ToProto(),
     };
@@ -25,6 +27,8 @@ public static class StackCodec
         Revision = FieldReader.OrDefault(proto.Revision, "revision", RevisionCodec.ToModel, RevisionStamp.None),
         Leaving = proto.LeavingNetworkIds.Select(static id => FieldReader.RequiredId<NetworkId>(id, "leaving_network_ids")).ToValueList(),
         CloneInfo = proto.CloneInfo?.ToModel(),
+        Snapshots = FieldReader.List(proto.Snapshots, "snapshots", StackSnapshotCodec.ToModel),
+        DataRollback = proto.DataRollback?.ToModel(),
         Release = proto.Release?.ToModel(),
         Git = proto.Git?.ToModel(),
     };

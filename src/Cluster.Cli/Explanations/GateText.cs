@@ -16,6 +16,11 @@ internal static class GateText
         CancellationToken ct
     )
     {
+        if (service.IsHeld && service.Spec.Labels.Get(StackRecord.Label) is { } stack)
+        {
+            return [Model.StackSnapshots.DataRollback.Describe(stack)];
+        }
+
         if (service.IsRunSkipped)
         {
             return

@@ -32,6 +32,12 @@ internal static class StackExplanation
             yield break;
         }
 
+        if (stack.DataRollback is not null)
+        {
+            yield return Model.StackSnapshots.DataRollback.Describe(stack.Name);
+            yield break;
+        }
+
         yield return $"stack {stack.Name}: {ReleaseText.Describe(stack.ToModel())}";
         if (stack is { Release.State: ReleaseState.Failed, Revision.Number: > 1 })
         {

@@ -22,7 +22,7 @@ internal sealed partial class HistoryCommand : CliCommand
     private static readonly ListColumn[] StackColumns =
     [
         new("Revision", "REVISION"), new("CreatedAt", "CREATED"), new("By", "BY"), new("Outcome", "OUTCOME"), new("Reason", "REASON"),
-        new("Commit", "COMMIT"), new("Image", "IMAGE"), new("Changes", "CHANGES"),
+        new("Commit", "COMMIT"), new("Image", "IMAGE"), new("Snapshot", "SNAPSHOT"), new("Changes", "CHANGES"),
     ];
 
     private readonly bool _isStack;
@@ -52,7 +52,8 @@ internal sealed partial class HistoryCommand : CliCommand
     {
         string name = flags.GetRequiredValue(_name);
         Api.V1.Service? service = _isStack ? null : (await daemon.GetServiceAsync(name, ct)).Service;
-        string id = service?.Id ?? (await daemon.GetStackAsync(name, ct)).Id;
+        Api.V1.Stack? stack = _isStack ? await daemon.GetStackAsync(name, ct) : null;
+        string id = service?.Id ?? stack!.Id;
         RevisionList list = await daemon.ListRevisionsAsync(id, ct);
         IReadOnlyList<Revision> revisions = list.Revisions;
         Dictionary<string, string> hosts = (await daemon.ListNodesAsync(ct)).ToDictionary(node => node.Id, node => node.Spec.Name);
@@ -61,7 +62,7 @@ internal sealed partial class HistoryCommand : CliCommand
         bool isWhole = flags.GetValue(_noTrunc), isTable = ListFormat.IsTable(flags.GetValue(_format));
         if (_isStack)
         {
-            await StackFormat(revisions).WriteAsync(Output, flags.GetValue(_format), quiet: false, revisions.Select(StackRow).Reverse());
+            await StackFormat(stack!, revisions).WriteAsync(Output, flags.GetValue(_format), quiet: false, revisions.Select(StackRow).Reverse());
             return;
         }
 
@@ -90,6 +91,7 @@ internal sealed partial class HistoryCommand : CliCommand
             row["Reason"] = reason;
             row["Commit"] = isShort ? Model.Git.GitSync.Abbreviate(commit) : commit;
             row["Image"] = isShort ? ReleaseText.Abbreviate(images) : string.Join(", ", images);
+            row["Snapshot"] = stack!.Snapshots.FirstOrDefault(one => one.Revision == revision.Key.Number)?.Name ?? "";
             return row;
         }
 
@@ -103,11 +105,12 @@ internal sealed partial class HistoryCommand : CliCommand
             });
     }
 
-    /// <summary>The table has a column for commits only if there are any.</summary>
-    private static ListFormat StackFormat(IEnumerable<Revision> revisions)
+    /// <summary>The table has columns for commits and snapshots only if there are any.</summary>
+    private static ListFormat StackFormat(Api.V1.Stack stack, IEnumerable<Revision> revisions)
     {
         string commit = revisions.Any(static revision => revision.Release is { Commit.Length: > 0 }) ? "{{.Commit}}\t" : "";
-        return new(StackColumns, "{{.Revision}}\t{{.CreatedAt}}\t{{.By}}\t{{.Outcome}}\t" + commit + "{{.Image}}\t{{.Changes}}");
+        string snapshot = stack.Snapshots.Count > 0 ? "{{.Snapshot}}\t" : "";
+        return new(StackColumns, "{{.Revision}}\t{{.CreatedAt}}\t{{.By}}\t{{.Outcome}}\t" + commit + snapshot + "{{.Image}}\t{{.Changes}}");
     }
 
     /// <summary>Paths and digests would take the room of the new values.</summary>

@@ -15,6 +15,7 @@ internal static class RevisionChanges
     /// <param name="isStack">True for a stack, false for a service.</param>
     public static string Summarise(RevisionList list, Revision? before, Revision after, bool isStack)
     {
+        if (after.Release is { RestoresData: true } release) return $"rollback to revision {release.RestoredRevision}, with data";
         if (after.Release is { RestoredRevision: > 0 and var restored }) return $"rollback to revision {restored}";
         if (before is null) return after.Key.Number <= 1 ? "created" : "";
         if (!isStack) return string.Join("; ", SpecDifference.Of(before.Services[0], after.Services[0]));

@@ -25,6 +25,7 @@ internal sealed class StackDeployCommand : CliCommand
     private readonly Option<string[]> _profiles;
     private readonly Option<bool> _build;
     private readonly Option<bool> _prune;
+    private readonly Option<bool> _snapshot;
     private readonly Option<bool> _stopTraefik;
     private readonly Option<bool> _dryRun;
     private readonly Option<bool> _detach;
@@ -43,6 +44,7 @@ internal sealed class StackDeployCommand : CliCommand
         _profiles = Texts("--profile", "Deploy services of this profile too (also: COMPOSE_PROFILES)");
         _build = Switch("--build", "Build the images of all services with 'build' first, on this manager or through the context");
         _prune = Switch("--prune", "Remove services and other objects that are no longer in the file");
+        _snapshot = Switch("--snapshot", "Take a snapshot of the stack's local volumes first, for 'stack rollback --with-data'");
         _stopTraefik = Switch("--stop-traefik", "Deploy the stack's Traefik without tasks and ports, before 'route config --traefik-labels'");
         _dryRun = Switch("--dry-run", "Show what would change, without applying it");
         _detach = Switch("--detach", "Do not wait until the services are running", "-d");
@@ -59,7 +61,7 @@ internal sealed class StackDeployCommand : CliCommand
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
-        if (_git.Read(flags, Context, [_dryRun, _stopTraefik, _resolveImage, _gitAttempt]) is { } source)
+        if (_git.Read(flags, Context, [_dryRun, _snapshot, _stopTraefik, _resolveImage, _gitAttempt]) is { } source)
         {
             await FollowAsync(source, flags, daemon, ct);
         }
@@ -121,7 +123,9 @@ internal sealed class StackDeployCommand : CliCommand
         DeployStackRequest request = new() { Spec = spec.ToProto(), Prune = prunes, DryRun = flags.GetValue(_dryRun) };
         request.GitAttempt = flags.GetValue(_gitAttempt);
         if (request.GitAttempt != 0) GitCheckout.RequireDigests(spec);
-        DeployStackResponse response = await DeployAsync(request, daemon, ct);
+        DeployStackResponse response = flags.GetValue(_snapshot)
+            ? await new Snapshots.SnapshotDeployment(Context, daemon, one => DeployAsync(one, daemon, ct)).RunAsync(request, ct)
+            : await DeployAsync(request, daemon, ct);
         ILookup<(StackMember, string), string> fields = FieldsOf(response);
         foreach (StackChange change in response.Changes)
         {
@@ -159,6 +163,8 @@ internal sealed class StackDeployCommand : CliCommand
     private static async Task<string?> AdviseRollbackAsync(DeployStackResponse deployed, DaemonConnection daemon, CancellationToken ct)
     {
         if (deployed.Stack.Revision is not { Number: > 1 }) return null;
+        if (deployed.Stack.Snapshots.Any(snapshot => snapshot.Revision == deployed.Stack.Revision.Number - 1))
+            return $"'cluster stack rollback {deployed.Stack.Name}' rolls back the whole deployment, and --with-data also its volumes";
         HashSet<(StackMember, string)> rolledBack =
         [
             .. (await daemon.ListStackServicesAsync(deployed.Stack, ct)).Select(static row => row.Service)
@@ -249,7 +255,7 @@ internal sealed class StackDeployCommand : CliCommand
 
     public static string Describe(StackChange change) => $"{change.Action.ToString().ToLowerInvariant()} {NameOf(change)}";
 
-    private static string DescribePlan(StackChange change)
+    public static string DescribePlan(StackChange change)
     {
         string verb = change.Action switch { StackAction.Created => "create", StackAction.Updated => "update", _ => "remove" };
         return $"would {verb} {NameOf(change)}";

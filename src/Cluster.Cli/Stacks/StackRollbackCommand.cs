@@ -1,5 +1,6 @@
 using Cluster.Api.V1;
 using Cluster.Cli.Revisions;
+using Cluster.Cli.Stacks.Snapshots;
 
 namespace Cluster.Cli.Stacks;
 
@@ -9,6 +10,11 @@ namespace Cluster.Cli.Stacks;
 internal sealed class StackRollbackCommand : CliCommand
 {
     private readonly Option<int> _to;
+    private readonly Option<bool> _withData;
+    private readonly Option<bool> _dryRun;
+    private readonly Option<bool> _force;
+    private readonly Option<bool> _abort;
+    private readonly Option<bool> _abandon;
     private readonly Option<bool> _detach;
     private readonly Option<TimeSpan?> _timeout = WaitTimeout.CreateTimeout();
     private readonly Option<bool> _quiet;
@@ -19,6 +25,11 @@ internal sealed class StackRollbackCommand : CliCommand
     {
         _to = RevisionOption.Create("the latest earlier one that succeeded");
         Add(_to);
+        _withData = Switch("--with-data", "Stop the stack and also restore its volumes, from 'stack deploy --snapshot'; resumes if interrupted");
+        _dryRun = Switch("--dry-run", "With --with-data: check and show what would change, without applying it");
+        _force = Switch("--force", "With --with-data: do not prompt for confirmation", "-f");
+        _abort = Switch("--abort", "With --with-data: undo an unfinished rollback, and start the current revision with its data");
+        _abandon = Switch("--abandon", "With --with-data: like --abort, but leave the volumes as they are, even if some are rolled back");
         _detach = Switch("--detach", "Do not wait until all services are running", "-d");
         Add(_timeout);
         _quiet = Switch("--quiet", "Suppress progress output", "-q");
@@ -27,7 +38,14 @@ internal sealed class StackRollbackCommand : CliCommand
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
+        CheckFlags(flags);
         Stack stack = await daemon.GetStackAsync(flags.GetRequiredValue(_stack), ct);
+        if (flags.GetValue(_withData))
+        {
+            await RunWithDataAsync(stack, flags, daemon, ct);
+            return;
+        }
+
         RollbackStackResponse changed = await daemon.ChangeAsync(
             id => daemon.Control.RollbackStackAsync(
                 new RollbackStackRequest { RequestId = id, StackId = stack.Id, Revision = flags.GetValue(_to) }, daemon.Soon(ct)),
@@ -49,5 +67,43 @@ internal sealed class StackRollbackCommand : CliCommand
         if (flags.GetValue(_detach)) return;
         await new StackWaiter(daemon, Context, isUnchanged || flags.GetValue(_quiet))
             .WaitAsync(stack, names: null, flags.GetValue(_timeout), ct);
+    }
+
+    private void CheckFlags(ParseResult flags)
+    {
+        if (!flags.GetValue(_withData) && Given(_dryRun, _force, _abort, _abandon) is [var stray, ..])
+            throw new CliException($"{stray.Name} needs --with-data");
+        if (Given(_abort, _abandon).Length > 0 && Given(_abort, _abandon, _to, _dryRun) is [var first, var second, ..])
+            throw new CliException($"{second.Name} cannot be used with {first.Name}");
+
+        Option[] Given(params Option[] options) => [.. options.Where(option => flags.GetResult(option) is { Implicit: false })];
+    }
+
+    private async Task RunWithDataAsync(Stack stack, ParseResult flags, DaemonConnection daemon, CancellationToken ct)
+    {
+        DataRollbackRun run = new(Context, daemon, stack)
+        {
+            IsForced = flags.GetValue(_force),
+            IsQuiet = flags.GetValue(_quiet),
+            Timeout = flags.GetValue(_timeout),
+        };
+        if (flags.GetValue(_dryRun))
+        {
+            await run.ShowPlanAsync(flags.GetValue(_to), ct);
+            return;
+        }
+
+        if (flags.GetValue(_abort) || flags.GetValue(_abandon))
+        {
+            // The current revision has often failed, so it is not waited for.
+            await (flags.GetValue(_abort) ? run.AbortAsync(ct) : run.AbandonAsync(ct));
+        }
+        else
+        {
+            await run.RollBackAsync(flags.GetValue(_to), ct);
+            if (!flags.GetValue(_detach)) await new StackWaiter(daemon, Context, run.IsQuiet).WaitAsync(stack, names: null, run.Timeout, ct);
+        }
+
+        if (!flags.GetValue(_detach)) await run.WaitForReplicasAsync(ct);
     }
 }

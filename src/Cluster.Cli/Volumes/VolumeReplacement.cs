@@ -100,11 +100,23 @@ internal sealed class VolumeReplacement(CliContext context, VolumeNode node, str
             await ServiceWaiter.WaitAsync(Daemon, context, isQuiet: false, services, timeout: null, ct);
         }
 
-        if (_replicated is { Policy.Copies: > 1 } replicated)
+        await WaitForReplicasAsync(_replicated, timeout: null, ct);
+    }
+
+    /// <summary>Waits for the replicas after a restore of which the managers already know.</summary>
+    public async Task WaitForReplicasAsync(TimeSpan? timeout, CancellationToken ct)
+    {
+        var states = await VolumeNode.StatesAsync([node], ct);
+        await WaitForReplicasAsync(states.GetValueOrDefault((node.Found.NodeId, volume))?.Volume, timeout, ct);
+    }
+
+    private async Task WaitForReplicasAsync(ManagedVolume? replicated, TimeSpan? timeout, CancellationToken ct)
+    {
+        if (replicated is { Policy.Copies: > 1 })
         {
             await WaitTimeout.WaitAsync(
                 context,
-                timeout: null,
+                timeout,
                 $"to replicate volume {volume}, which cannot fail over until then",
                 ending => WaitForReplicaAsync(replicated, ending),
                 ct

@@ -1,4 +1,5 @@
 using Cluster.Control.Routes;
+using Cluster.Control.StackSnapshots;
 using Cluster.Model.Parsing;
 using Cluster.Model.Validation;
 
@@ -37,12 +38,17 @@ public static class StackCommands
     /// <param name="id">The stack's id.</param>
     /// <param name="revision">The revision to restore; 0 selects the latest earlier one that worked.</param>
     /// <param name="ids">Supplies ids for recreated objects.</param>
-    public static Result<StackDeployment> Rollback(WorkingTransaction transaction, StackId id, int revision, IIdSource ids)
+    /// <param name="withData">Whether the volumes have been given the data of that revision.</param>
+    public static Result<StackDeployment> Rollback(WorkingTransaction transaction, StackId id, int revision, IIdSource ids, bool withData = false)
     {
         if (transaction.GetStack(id) is not { } stack) return Lookup.NotFound("stack", id.ToString());
         Revision? former = revision == 0 ? StackReleases.FindRollbackTarget(transaction, stack) : transaction.GetRevision(new(id.Value, revision));
         if (former is null) return NoRollbackTarget(transaction, stack, revision);
         int number = former.Key.Number;
+        if (!withData && SnapshotHistory.IsUndone(transaction, stack, number))
+            return ClusterError.FailedPrecondition(
+                $"the data of stack {stack.Name} was rolled back to before revision {number}: "
+                    + "add --with-data, or deploy that version again, which runs its migrations");
         SecretRecord?[] files = [.. former.Secrets.Select(transaction.GetSecret)];
         if (files.Contains(null))
             return ClusterError.FailedPrecondition(
@@ -54,22 +60,23 @@ public static class StackCommands
             Secrets = files.Select(static file => file!.ToSpec()).ToValueList(),
             Services = former.Services.Select(ServiceBinding.Unbind).ToValueList(),
         };
-        return Apply(transaction, spec, prune: true, ids, former.Release?.Commit ?? "", restored: number);
+        return Apply(transaction, spec, prune: true, ids, former.Release?.Commit ?? "", restored: number, withData);
     }
 
     /// <param name="restored">The revision that a rollback restores, or 0.</param>
     private static Result<StackDeployment> Apply(
-        WorkingTransaction transaction, StackSpec spec, bool prune, IIdSource ids, string commit, int restored)
+        WorkingTransaction transaction, StackSpec spec, bool prune, IIdSource ids, string commit, int restored, bool withData = false)
     {
         if (StackSpecValidator.Validate(spec) is { } error) return error;
         StackRecord? stack = transaction.FindStackByName(spec.Name);
         if (stack is { Removing: true })
             return ClusterError.FailedPrecondition(
                 $"stack {spec.Name} is still being removed: 'cluster stack rm {spec.Name}' returns when it is gone");
+        if (StackHold.Refuse(stack) is { } held) return held;
         Revision? former = stack is null or { AwaitsFirstDeployment: true } ? null : StackReleases.Close(transaction, stack, transaction.Now);
         Savepoint before = transaction.Mark();
         bool hasWorked = stack is not null && transaction.GetRevision(new(stack.Id.Value, restored)) is { } target && StackReleases.HasWorked(target);
-        StackDeployer deployer = new(transaction, spec, ids) { SkipsMigrations = hasWorked };
+        StackDeployer deployer = new(transaction, spec, ids) { SkipsMigrations = hasWorked, PrunesAtOnce = hasWorked || withData };
         if (deployer.Deploy(prune) is { } refused)
         {
             transaction.RollbackTo(before);
@@ -82,6 +89,7 @@ public static class StackCommands
         {
             Commit = commit,
             RestoredRevision = restored,
+            RestoresData = withData,
             PrunesLeftovers = deployer.PrunesLater,
         };
         StackRecord next = present with
@@ -89,7 +97,8 @@ public static class StackCommands
             Revision = RevisionStamps.Of(transaction, stack is null ? 1 : stack.Revision.Number + 1),
             Release = recordsReleases ? release : null,
         };
-        if (stack is not null && deployer.Changes.Count == 0 && !EndsFailure(transaction, stack, next)) next = stack;
+        bool isUnchanged = deployer.Changes.Count == 0 && !withData;
+        if (stack is not null && isUnchanged && !EndsFailure(transaction, stack, next)) next = stack;
         else if (former is not null) RevisionHistory.Keep(transaction, former, new TransactionWriter(transaction));
         transaction.Put(next with { Leaving = deployer.Leaving(next) });
         return new StackDeployment(transaction.FindStackByName(spec.Name)!, deployer.Changes);
@@ -122,7 +131,8 @@ public static class StackCommands
         if (transaction.GetStack(id) is not { } stack) return Lookup.NotFound("stack", id.ToString());
         if (OutsideUser(transaction, stack.Name) is { } error) return error;
         if (TraefikChecks.Removal(transaction, StackMembers.ServicesOf(transaction, stack.Name)) is { } exposed) return exposed;
-        if (!stack.Removing) transaction.Put(stack with { Removing = true });
+        if (stack.DataRollback is not null) StackHold.Release(transaction, stack);
+        if (!stack.Removing) transaction.Put(stack with { Removing = true, DataRollback = null });
         foreach (ServiceRecord service in StackMembers.ServicesOf(transaction, stack.Name))
             ServiceCommands.Remove(transaction, service.Id, isWithOthers: true);
         return id;

@@ -22,6 +22,9 @@ internal sealed class StackDeployer(WorkingTransaction transaction, StackSpec sp
     /// <summary>Whether the spec is that of a release that worked. Its migrations ran then, and often fail on a newer schema.</summary>
     public bool SkipsMigrations { get; init; }
 
+    /// <summary>Whether pruned services must not keep running until a migration has succeeded.</summary>
+    public bool PrunesAtOnce { get; init; }
+
     public IReadOnlyList<StackChange> Changes => _changes;
 
     /// <summary>See <see cref="DeferredPruning"/>.</summary>
@@ -226,7 +229,7 @@ internal sealed class StackDeployer(WorkingTransaction transaction, StackSpec sp
         foreach (ServiceRecord service in StackMembers.ServicesOf(transaction, spec.Name))
         {
             if (service.Removing || kept.Contains(service.Spec.Name)) continue;
-            if (!SkipsMigrations && DeferredPruning.CanWait(transaction, spec, service.Spec)) _prunedLater.Add(service.Id);
+            if (!PrunesAtOnce && DeferredPruning.CanWait(transaction, spec, service.Spec)) _prunedLater.Add(service.Id);
             else if (Prune(service.Id) is { } error) return error;
             _pruned.Add(service);
             Note(StackAction.Removed, StackMember.Service, service.Spec.Name);

@@ -1,4 +1,5 @@
 using Cluster.Control.Orchestrator;
+using Cluster.Control.StackSnapshots;
 using Cluster.Model.Validation;
 
 namespace Cluster.Control.Api;
@@ -43,10 +44,14 @@ public static class StackReleases
     /// <summary>
     /// Returns the latest earlier revision that worked. Revisions without a recorded outcome, which earlier versions
     /// stored, are assumed to have worked. If none did, it is the latest one that is not known to have failed.
+    /// Revisions that a rollback with data has undone do not count.
     /// </summary>
     public static Revision? FindRollbackTarget(StoreView view, StackRecord stack)
     {
-        Revision[] earlier = [.. view.RevisionsOf(stack.Id.Value)];
+        Revision[] earlier =
+        [
+            .. view.RevisionsOf(stack.Id.Value).Where(one => !SnapshotHistory.IsUndone(view, stack, one.Key.Number)),
+        ];
         return earlier.LastOrDefault(HasWorked)
             ?? earlier.LastOrDefault(static revision => revision.Release?.State != ReleaseState.Failed);
     }

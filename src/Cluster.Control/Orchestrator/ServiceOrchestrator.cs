@@ -112,7 +112,7 @@ internal sealed class ServiceOrchestrator(ControlLoopCaches caches) : IControlLo
     {
         // Once its tasks are marked for removal, the service is not kept, even for a new dependent.
         bool isThere = transaction.TasksOfService(service.Id).Any(static task => task.DesiredState < TaskState.Remove);
-        if (isThere && RemovalOrder.IsKept(transaction, service, caches.Dependent.Concat(caches.Updated)))
+        if (isThere && !service.IsHeld && RemovalOrder.IsKept(transaction, service, caches.Dependent.Concat(caches.Updated)))
         {
             _kept.Add(service.Id);
             return true;
@@ -159,6 +159,7 @@ internal sealed class ServiceOrchestrator(ControlLoopCaches caches) : IControlLo
 
     private bool Reconcile(WorkingTransaction transaction, ServiceRecord service, ReconcileContext context)
     {
+        if (service.IsHeld) return StackSnapshots.StackHold.Stop(transaction, service, context);
         if (service.IsRunSkipped) return Migrations.Stop(transaction, service, context);
         if (_growing is { } growing && ReferenceEquals(growing.Service, service) && !Grow(service, growing.LastSlot, context)) return false;
         _slots.Read(transaction, service);

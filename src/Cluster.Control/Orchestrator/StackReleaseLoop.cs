@@ -104,7 +104,10 @@ internal sealed class StackReleaseLoop : IControlLoop
         _due.Remove(name);
         _notBefore.Remove(name);
         StackRecord? stack = view.FindStackByName(name);
-        if (stack is not { Removing: false, Release.State: ReleaseState.Deploying or ReleaseState.Failed })
+        if (
+            stack
+            is not { Removing: false, DataRollback: null, Release.State: ReleaseState.Deploying or ReleaseState.Failed }
+        )
         {
             return true;
         }

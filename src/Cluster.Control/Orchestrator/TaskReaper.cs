@@ -184,10 +184,13 @@ internal sealed class TaskReaper(ControlLoopCaches caches) : IControlLoop
 
     /// <summary>
     /// Whether the task has terminated, was never assigned, or is on a node that is down or gone. A returning node
-    /// removes tasks that are not assigned to it.
+    /// removes tasks that are not assigned to it. A rollback with data has to know that a task may still run.
     /// </summary>
-    private static bool CanGo(StoreView view, TaskRecord task) =>
-        !IsAwaited(task) || view.GetNode(task.NodeId) is not { Status.State: not NodeState.Down };
+    private static bool CanGo(StoreView view, TaskRecord task)
+    {
+        if (!IsAwaited(task) || view.GetNode(task.NodeId) is not { } node) return true;
+        return node.Status.State == NodeState.Down && view.GetService(task.ServiceId) is not { IsHeld: true };
+    }
 
     private static bool IsAwaited(TaskRecord task) => task.HoldsNode();
 

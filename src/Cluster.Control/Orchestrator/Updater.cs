@@ -109,7 +109,8 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
     private bool Reconcile(WorkingTransaction transaction, ServiceId id, ReconcileContext context)
     {
         // A rollback reconciles the same service a second time.
-        while (transaction.GetService(id) is { Removing: false, Update: { } update } service && (update.IsGoingOn || update.IsPaused))
+        while (transaction.GetService(id) is { Removing: false, IsHeld: false, Update: { } update } service
+            && (update.IsGoingOn || update.IsPaused))
         {
             _slots.Read(transaction, service, caches.Load);
             context.Examined(_slots.TaskCount);

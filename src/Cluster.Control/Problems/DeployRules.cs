@@ -53,6 +53,19 @@ internal static class DeployRules
             ? [facts.IdOf(ProblemKinds.DeployFailed)]
             : [];
 
+    public static IEnumerable<Symptom> FindHeldStacks(Situation situation) =>
+        from stack in situation.View.Stacks
+        where stack.DataRollback is not null
+        let subject = new ProblemSubject(ProblemSubject.Stack, stack.Id.ToString(), stack.Name)
+        select Symptom
+            .Of(ProblemKinds.DeployFailed, subject, stack.Name)
+            .Critical()
+            .Says(
+                $"stack {stack.Name} is stopped",
+                $"its rollback with data to revision {stack.DataRollback!.Target.Revision} has not ended",
+                $"cluster explain {stack.Name}"
+            );
+
     public static IEnumerable<Symptom> FindGitFailures(Situation situation)
     {
         foreach (StackRecord stack in situation.View.Stacks)

@@ -24,7 +24,7 @@ internal static class ReplicaRules
         bool isShort = service.Job is { } job
             ? job.Present is { State: JobRunState.Running }
             : health.Running + health.Completed < health.Wanted;
-        if (!isShort)
+        if (!isShort || service.IsHeld)
         {
             return null;
         }

@@ -4,6 +4,7 @@ using Cluster.Api.V1;
 using Cluster.Control.Api;
 using Cluster.Control.Git;
 using Cluster.Control.Scheduler;
+using Cluster.Control.StackSnapshots;
 using Cluster.Model.Objects;
 using Cluster.Store;
 using Grpc.Core;
@@ -24,7 +25,8 @@ internal sealed partial class ControlService
         if (isSync && authorizer.CallerOf(context).LocalNode is null)
             throw Replies.Refused(ErrorKind.Invalid, "git_attempt: only the managers' own sync may set it");
         StackDeployment deployment = (await control.SubmitAsync(
-            isSync ? Model.Git.GitSync.Actor : ActorOf(context), requestId, StackCommands.DeployRequest, Deploy,
+            isSync ? Model.Git.GitSync.Actor : ActorOf(context), requestId, StackCommands.DeployRequest,
+            tx => request.Snapshot is { } snapshot ? SnapshotHistory.Record(tx, spec.Name, snapshot.ToModel(), () => Deploy(tx)) : Deploy(tx),
             context.CancellationToken)).OrThrow();
         return new DeployStackResponse
         {
@@ -51,6 +53,7 @@ internal sealed partial class ControlService
             After = after.ToProto(),
             Files = { SecretsOf(transaction, before is null ? [after] : [before, after]) },
             Warnings = { plan.Notes, PlacementForecast.Of(transaction, spec.Name) },
+            AcceptsSnapshot = view.Cluster is { FeatureLevel: >= FeatureLevels.Third },
         };
     }
 
@@ -68,6 +71,48 @@ internal sealed partial class ControlService
             context.CancellationToken)).OrThrow();
         return new RollbackStackResponse { Stack = deployment.Stack.ToProto(), Changes = { deployment.Changes.Select(ToProto) } };
     });
+
+    public override Task<RollbackStackDataResponse> RollbackStackData(RollbackStackDataRequest request, ServerCallContext context) =>
+        Replies.Of(async () =>
+        {
+            CancellationToken ct = context.CancellationToken;
+            StackId id = new(ReadId(request.StackId, "stack_id"));
+            string owner = Base36.Format(ReadId(request.Owner, "owner"));
+            RollbackStackDataResponse response = new();
+            StackDeployment result;
+            if (request.Step == DataRollbackStep.Plan)
+            {
+                StoreSnapshot view = await control.ReadForUserAsync(ct);
+                result = TakeStep(new WorkingTransaction(view, view.Time)).OrThrow();
+                response.Stopping.Add(StackHold.FindStopping(view, result.Stack.Name));
+            }
+            else
+            {
+                RequestId requestId = ReadRequestId(request.RequestId);
+                result = (await control.SubmitAsync(ActorOf(context), requestId, DataRollbackCommands.Request, TakeStep, ct)).OrThrow();
+            }
+
+            response.Stack = result.Stack.ToProto();
+            response.Changes.Add(result.Changes.Select(ToProto));
+            return response;
+
+            Result<StackDeployment> TakeStep(WorkingTransaction tx)
+            {
+                if (tx.GetStack(id) is not { } stack) return ClusterError.NotFound($"no such stack: {id}");
+                DataRollbackCommands commands = new(tx, stack, owner, ids);
+                return request.Step switch
+                {
+                    DataRollbackStep.Plan => commands.Plan(request.Revision),
+                    DataRollbackStep.Begin => commands.Begin(request.Revision, request.CurrentRevision),
+                    DataRollbackStep.TakeOver => commands.TakeOver(),
+                    DataRollbackStep.Restore => commands.Restore(),
+                    DataRollbackStep.Finish => commands.Finish(),
+                    DataRollbackStep.Abort => commands.Abort(),
+                    DataRollbackStep.Abandon => commands.Abandon(),
+                    _ => ClusterError.Invalid("step: missing, or not known to this version"),
+                };
+            }
+        });
 
     public override Task<ListRevisionsResponse> ListRevisions(ListRevisionsRequest request, ServerCallContext context) => ReadAsync(context, view =>
     {

@@ -134,10 +134,13 @@ internal static class FieldTable
             ["TerminalSize"] = new("columns rows"),
 
             // Stacks
-            ["DeployStackRequest"] = new("request_id spec prune dry_run commit git_attempt"),
+            ["DeployStackRequest"] = new("request_id spec prune dry_run commit git_attempt snapshot"),
             ["GetStackRequest"] = new("stack"),
             ["ListStacksRequest"] = new("after_stack_id limit"),
             ["RollbackStackRequest"] = new("request_id stack_id revision"),
+            ["RollbackStackDataRequest"] = new("request_id stack_id step revision current_revision owner"),
+            ["StackSnapshot"] = new("name revision volumes"),
+            ["SnapshotVolume"] = new("name node data_id"),
             ["RemoveStackRequest"] = new("request_id stack_id"),
             ["ListRevisionsRequest"] = new("object_id after_number limit"),
             ["CreateCloneRequest"] = new(

@@ -60,6 +60,9 @@ public sealed record ServiceRecord
     /// </summary>
     public bool IsRunSkipped { get; init; }
 
+    /// <summary>Whether the service must have no tasks, because its stack has a <see cref="StackRecord.DataRollback"/>.</summary>
+    public bool IsHeld { get; init; }
+
     /// <summary>Null once the service has served a request, and for services that are not checked.</summary>
     public FirstResponseCheck? FirstResponse { get; init; }
 

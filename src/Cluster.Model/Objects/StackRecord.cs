@@ -39,6 +39,12 @@ public sealed record StackRecord
     /// <summary>Null unless the stack is a clone.</summary>
     public Clones.CloneInfo? CloneInfo { get; init; }
 
+    /// <summary>The data of earlier revisions, oldest first.</summary>
+    public ValueList<StackSnapshots.StackSnapshot> Snapshots { get; init; } = [];
+
+    /// <summary>Null unless the stack is stopped for a rollback with data.</summary>
+    public StackSnapshots.DataRollback? DataRollback { get; init; }
+
     /// <summary>Null unless the stack follows a Git branch.</summary>
     public Git.GitSync? Git { get; init; }
 

@@ -22,6 +22,9 @@ public sealed record StackRelease
     /// <summary>The revision that a rollback restored. 0 for other deployments.</summary>
     public int RestoredRevision { get; init; }
 
+    /// <summary>Whether that rollback also restored the volumes.</summary>
+    public bool RestoresData { get; init; }
+
     /// <summary>
     /// The images of the services that the deployment created or updated. The revision's specs do not tell them once
     /// an update was rolled back.

@@ -28,12 +28,14 @@ public sealed class ServiceVolumeNames
 
     private readonly List<ServicePattern> _patterns = [];
 
-    public ServiceVolumeNames(IEnumerable<ServiceRecord> services)
+    /// <param name="counts">Selects the mounts. Null selects all.</param>
+    public ServiceVolumeNames(IEnumerable<ServiceRecord> services, Func<Mount, bool>? counts = null)
     {
         foreach (ServiceRecord service in services.Where(static service => !service.Removing))
         {
             IEnumerable<string> patterns = service
                 .Spec.Container.Mounts.Where(static mount => mount is { Type: MountType.Volume, Source.Length: > 0 })
+                .Where(mount => counts?.Invoke(mount) != false)
                 .SelectMany(mount => PatternsOf(mount.Source, service.Spec, service.Id))
                 .Distinct(StringComparer.Ordinal);
             _patterns.AddRange(patterns.Select(pattern => new ServicePattern(service.Spec.Name, pattern)));

@@ -19,12 +19,13 @@ internal sealed class SnapshotVerifier(SnapshotStore shelf, VolumePool pool, Sem
     private const string NextRound = "the next replication round reads the volume again";
 
     /// <summary>Checks the snapshots that are not for replication or moves. No other node has them.</summary>
-    public List<SnapshotVerdict> VerifyUserSnapshots(CancellationToken ct)
+    public List<SnapshotVerdict> VerifyUserSnapshots(string only, CancellationToken ct)
     {
         List<SnapshotVerdict> verdicts = [];
         foreach ((string name, _) in shelf.List().Where(static one => !VolumeSnapshotNames.IsCopy(one.Name)))
         {
-            if (Read(name, static files => files, marks: false, ct) is { } finding)
+            bool isWanted = only.Length == 0 || name == only;
+            if (isWanted && Read(name, static files => files, marks: false, ct) is { } finding)
             {
                 verdicts.Add(finding.ToVerdict());
             }

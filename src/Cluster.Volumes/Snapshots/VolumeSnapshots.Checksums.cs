@@ -22,7 +22,9 @@ internal sealed partial class VolumeSnapshots
 
             // The replica comes first, because its repair also repairs the files that it shares with others.
             SnapshotVerdict? replica = await VerifyReplicaAsync(verifier, request, ct);
-            List<SnapshotVerdict> verdicts = await BlockingWork.RunAsync(() => verifier.VerifyUserSnapshots(ct));
+            List<SnapshotVerdict> verdicts = await BlockingWork.RunAsync(() =>
+                verifier.VerifyUserSnapshots(request.Snapshot, ct)
+            );
             if (replica is not null)
             {
                 verdicts.Insert(0, replica);

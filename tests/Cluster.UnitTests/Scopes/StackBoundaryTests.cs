@@ -283,6 +283,44 @@ public sealed class StackBoundaryTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Snapshots_and_rollbacks_with_data_stay_inside_the_scope()
+    {
+        string node = (await Stacks.Root.ListNodesAsync(new())).Nodes[0].Spec.Name;
+        SnapshotVolume volume = new()
+        {
+            Name = "canary_data",
+            Node = node,
+            DataId = NextRequest,
+        };
+        DeployStackRequest deploy = new() { RequestId = NextRequest, Spec = StackOf(Own) };
+        deploy.Spec.Services[0].Container.Image = "staging-web:2";
+        deploy.Snapshot = new()
+        {
+            Name = "saved",
+            Revision = 1,
+            Volumes = { volume },
+        };
+        await AssertDeniedAsync(_ci.DeployStackAsync(deploy), "volume canary_data");
+
+        volume.Name = "staging_data";
+        Stack stack = (await _ci.DeployStackAsync(deploy)).Stack;
+        RollbackStackDataRequest begin = new()
+        {
+            RequestId = NextRequest,
+            Owner = NextRequest,
+            Step = DataRollbackStep.Begin,
+            Revision = 1,
+            CurrentRevision = 2,
+            StackId = (await Stacks.Root.GetStackAsync(new() { Stack = Foreign })).Stack.Stack.Id,
+        };
+        await AssertDeniedAsync(_ci.RollbackStackDataAsync(begin), "no such stack", StatusCode.NotFound);
+
+        begin.StackId = stack.Id;
+        Assert.Equal("saved", (await _ci.RollbackStackDataAsync(begin)).Stack.DataRollback.Target.Name);
+        await Stacks.AssertForeignIsUnchangedAsync();
+    }
+
+    [Fact]
     public async Task An_exec_reaches_neither_a_foreign_task_nor_a_node()
     {
         RpcChannel channel = await _cluster.ConnectAsync();

@@ -24,11 +24,24 @@ internal sealed record StackVolume(
     /// <summary>Whether the volume is outside the pool, so that a snapshot copies all its files.</summary>
     public bool NeedsFullCopy => Node.Found.Unprepared.Contains(Name);
 
+    /// <summary>Returns the snapshot, if the volume had it when its node was queried.</summary>
+    public NodeSnapshot? Find(string snapshot) => Node.SnapshotsOf(Name).FirstOrDefault(one => one.Name == snapshot);
+
     public Task TakeAsync(string snapshot, CancellationToken ct) => AskAsync(VolumeAction.Take, snapshot, ct);
 
     /// <summary>Does nothing if there is no such snapshot.</summary>
     public Task RemoveAsync(string snapshot, CancellationToken ct) =>
         AskAsync(VolumeAction.RemoveSnapshot, snapshot, ct);
+
+    /// <summary>Replaces the files without keeping them. The node refuses this while a container uses the volume.</summary>
+    public Task RestoreAsync(string snapshot, CancellationToken ct) => AskAsync(VolumeAction.Restore, snapshot, ct);
+
+    /// <summary>Returns null if there is no such snapshot.</summary>
+    public async Task<SnapshotVerdict?> VerifyAsync(string snapshot, CancellationToken ct)
+    {
+        byte[] response = await AskAsync(VolumeAction.Verify, snapshot, ct);
+        return SnapshotVerdicts.Parser.ParseFrom(response).Verdicts.FirstOrDefault(one => one.Snapshot == snapshot);
+    }
 
     public override string ToString() => $"volume {Name} on {Node.Name}";
 

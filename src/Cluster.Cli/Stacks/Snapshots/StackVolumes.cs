@@ -37,9 +37,9 @@ internal sealed class StackVolumes
     )
     {
         _members = [.. services.Where(service => IsMember(stack, service))];
-        _mounted = NamesOf(_members, static mount => mount.Storage is null);
-        _written = NamesOf(_members, static mount => !mount.ReadOnly);
-        _mountedByOthers = NamesOf(
+        _mounted = new ServiceVolumeNames(_members, static mount => mount.Storage is null);
+        _written = new ServiceVolumeNames(_members, static mount => !mount.ReadOnly);
+        _mountedByOthers = new ServiceVolumeNames(
             services.Where(service => !IsMember(stack, service) && service.Spec.Container.OneOff is null),
             static mount => mount.Subpath != Model.Volumes.VolumeSnapshotNames.Subpath
         );
@@ -71,8 +71,11 @@ internal sealed class StackVolumes
     /// <summary>A sentence for each volume whose data is unavailable now.</summary>
     public IReadOnlyList<string> Obstacles { get; }
 
-    public static Task<StackVolumes> FindAsync(DaemonConnection daemon, string stack, CancellationToken ct) =>
-        FindAsync(daemon, stack, [], ct);
+    /// <summary>Refuses a stack whose volumes may be restored in part.</summary>
+    public static async Task<StackVolumes> FindAsync(DaemonConnection daemon, string stack, CancellationToken ct) =>
+        (await daemon.GetStackAsync(stack, ct)).DataRollback is null
+            ? await FindAsync(daemon, stack, planned: [], ct)
+            : throw new CliException(Model.StackSnapshots.DataRollback.Describe(stack));
 
     /// <summary>Also finds the existing volumes of services that are about to be deployed to the stack.</summary>
     public static async Task<StackVolumes> FindAsync(
@@ -128,10 +131,7 @@ internal sealed class StackVolumes
     /// <param name="ct">Cancels the work; the snapshots are removed then too.</param>
     public static async Task TakeAsync(IReadOnlyList<StackVolume> volumes, string snapshot, CancellationToken ct)
     {
-        if (
-            volumes.FirstOrDefault(volume => volume.Node.SnapshotsOf(volume.Name).Any(one => one.Name == snapshot)) is
-            { } taken
-        )
+        if (volumes.FirstOrDefault(volume => volume.Find(snapshot) is not null) is { } taken)
         {
             throw new CliException($"{taken} already has a snapshot {snapshot}");
         }
@@ -165,6 +165,8 @@ internal sealed class StackVolumes
         }
     }
 
+    public static string ReasonOf(Exception e) => e is RpcException failure ? RpcErrorText.Of(failure) : e.Message;
+
     /// <exception cref="CliException">There are <see cref="Obstacles"/>.</exception>
     public void RequireAvailable()
     {
@@ -186,21 +188,8 @@ internal sealed class StackVolumes
         }
     }
 
-    private static string ReasonOf(Exception e) => e is RpcException failure ? RpcErrorText.Of(failure) : e.Message;
-
     private static bool IsMember(string stack, ServiceRecord service) =>
         !service.Removing && service.Spec.Labels.Get(StackRecord.Label) == stack;
-
-    private static ServiceVolumeNames NamesOf(IEnumerable<ServiceRecord> services, Func<Mount, bool> counts)
-    {
-        return new ServiceVolumeNames(services.Select(Filter));
-
-        ServiceRecord Filter(ServiceRecord service)
-        {
-            var container = service.Spec.Container with { Mounts = [.. service.Spec.Container.Mounts.Where(counts)] };
-            return service with { Spec = service.Spec with { Container = container } };
-        }
-    }
 
     private static string[] ServicesOf(ServiceVolumeNames names, string volume) =>
         names.ServicesOf(volume).Split(',', StringSplitOptions.RemoveEmptyEntries);

@@ -1,5 +1,6 @@
 using Cluster.Api.Codec;
 using Cluster.Api.V1;
+using Cluster.Control.StackSnapshots;
 
 namespace Cluster.Manager.Scopes.Rules;
 
@@ -28,7 +29,7 @@ internal static class StackRules
                 Check = static (view, request) =>
                     request.Spec is null
                         ? ClusterError.Invalid("spec: missing")
-                        : CheckSpec(view, request.Spec.ToModel()),
+                        : CheckSpec(view, request.Spec.ToModel()) ?? CheckVolumes(view, request.Snapshot?.ToModel()),
                 Verify = static (call, request) =>
                     call.VerifyAsync([.. request.Spec.Services.Select(SpecCodec.ToModel)]),
                 Reduce = static (view, response) =>
@@ -40,6 +41,10 @@ internal static class StackRules
             new ScopeRule<RollbackStackRequest, RollbackStackResponse>("Control/RollbackStack")
             {
                 Check = static (view, request) => view.RequireStack(request.StackId),
+            },
+            new ScopeRule<RollbackStackDataRequest, RollbackStackDataResponse>("Control/RollbackStackData")
+            {
+                Check = static (view, request) => view.RequireStack(request.StackId) ?? CheckTarget(view, request),
             },
             new ScopeRule<RemoveStackRequest, RemoveStackResponse>("Control/RemoveStack")
             {
@@ -89,4 +94,26 @@ internal static class StackRules
             ?? stack.CsiVolumes.FirstError(volume => view.Check(volume))
             ?? stack.Services.FirstError(service => view.Check(service, view.Store.FindServiceByName(service.Name)));
     }
+
+    /// <summary>Without this, a rollback would be denied only when it has already stopped the stack.</summary>
+    private static ClusterError? CheckTarget(ScopedView view, RollbackStackDataRequest request)
+    {
+        if (view.Store.GetStack(new(ScopedView.IdOf(request.StackId))) is not { } stack)
+        {
+            return null;
+        }
+
+        var target = stack.DataRollback?.Target;
+        if (target is null && SnapshotHistory.Find(view.Store, stack, request.Revision) is { IsOk: true } found)
+        {
+            target = found.Value;
+        }
+
+        var services = view.Store.GetRevision(new(stack.Id.Value, target?.Revision ?? 0))?.Services ?? [];
+        return CheckVolumes(view, target)
+            ?? services.FirstError(service => view.Check(service, view.Store.FindServiceByName(service.Name)));
+    }
+
+    private static ClusterError? CheckVolumes(ScopedView view, Model.StackSnapshots.StackSnapshot? snapshot) =>
+        snapshot?.Volumes.FirstError(volume => view.CheckVolume(volume.Name));
 }

@@ -15,7 +15,7 @@ internal sealed class FakeDaemon : IAsyncDisposable
     private readonly string _directory = Directory.CreateTempSubdirectory("cli-").FullName;
     private readonly RpcServer _server;
 
-    private FakeDaemon() => _server = new RpcServer(new RpcServerOptions
+    private FakeDaemon(Grpc.Core.ServerServiceDefinition[] more) => _server = new RpcServer(new RpcServerOptions
     {
         Endpoints = [RpcEndpoint.Unix(Socket)],
         Services =
@@ -27,7 +27,7 @@ internal sealed class FakeDaemon : IAsyncDisposable
             Cluster.Api.V1.CsiVolumes.BindService(CsiVolumes),
             Cluster.Api.V1.Logs.BindService(Logs), Cluster.Api.V1.Watch.BindService(Watch), Cluster.Api.V1.Exec.BindService(Exec),
             Cluster.Api.V1.Managers.BindService(Managers), Cluster.Api.V1.Builds.BindService(Builds),
-            Cluster.Agent.Standalone.StandaloneContainers.BindNetworks(Local.Containers),
+            Cluster.Agent.Standalone.StandaloneContainers.BindNetworks(Local.Containers), .. more,
         ],
     });
 
@@ -77,9 +77,9 @@ internal sealed class FakeDaemon : IAsyncDisposable
 
     public string Socket => Path.Combine(_directory, "d.sock");
 
-    public static async Task<FakeDaemon> StartAsync()
+    public static async Task<FakeDaemon> StartAsync(params Grpc.Core.ServerServiceDefinition[] more)
     {
-        FakeDaemon daemon = new();
+        FakeDaemon daemon = new(more);
         await daemon._server.StartAsync(CancellationToken.None);
         return daemon;
     }

@@ -1,0 +1,43 @@
+using Cluster.Model.StackSnapshots;
+
+namespace Cluster.Api.Codec;
+
+/// <summary>Encodes the snapshots of stacks, and rollbacks with data.</summary>
+public static class StackSnapshotCodec
+{
+    public static V1.StackSnapshot ToProto(this StackSnapshot model) =>
+        new()
+        {
+            Name = model.Name,
+            Revision = model.Revision,
+            Volumes = { model.Volumes.Select(ToProto) },
+        };
+
+    public static StackSnapshot ToModel(this V1.StackSnapshot proto) =>
+        new(proto.Name, proto.Revision, proto.Volumes.Select(ToModel).ToValueList());
+
+    public static V1.DataRollback ToProto(this DataRollback model) =>
+        new()
+        {
+            Target = model.Target.ToProto(),
+            KeepAs = model.KeepAs,
+            Restoring = model.IsRestoring,
+            Owner = model.Owner,
+        };
+
+    public static DataRollback ToModel(this V1.DataRollback proto)
+    {
+        StackSnapshot target = proto.Target?.ToModel() ?? throw new CodecException("target", "missing");
+        return new DataRollback(target, proto.KeepAs, proto.Owner) { IsRestoring = proto.Restoring };
+    }
+
+    private static V1.SnapshotVolume ToProto(SnapshotVolume model) =>
+        new()
+        {
+            Name = model.Name,
+            Node = model.Node,
+            DataId = model.DataId,
+        };
+
+    private static SnapshotVolume ToModel(V1.SnapshotVolume proto) => new(proto.Name, proto.Node, proto.DataId);
+}

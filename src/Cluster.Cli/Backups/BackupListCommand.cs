@@ -66,11 +66,21 @@ internal sealed class BackupListCommand : CliCommand
             throw new CliException($"{given.Name} requires --from");
         }
 
+        return await ReadScheduledAsync(daemon, Context, ct);
+    }
+
+    /// <summary>Lists the repository of the schedule through a job, so it works from any machine.</summary>
+    public static async Task<BackupCatalog> ReadScheduledAsync(
+        DaemonConnection daemon,
+        CliContext context,
+        CancellationToken ct
+    )
+    {
         ServiceRecord job = await BackupSchedule.RequireJobAsync(daemon, ct);
         NodeRecord? manager = (await daemon.ListNodesAsync(ct))
             .Select(static node => node.ToModel())
             .FirstOrDefault(static node => node.Manager is not null && BackupSchedule.FindObstacle(node) is null);
-        RepositoryClient client = new(daemon, Context, BackupRepository.Of(job.Spec));
+        RepositoryClient client = new(daemon, context, BackupRepository.Of(job.Spec));
         return new BackupCatalog(await client.ListAsync(volume: null, manager?.Id.ToString(), ct));
     }
 

@@ -1,5 +1,6 @@
 using Cluster.Cli.Alerts;
 using Cluster.Cli.Backups;
+using Cluster.Cli.Backups.Drills;
 using Cluster.Cli.Backups.Scheduling;
 using Cluster.Cli.Build;
 using Cluster.Cli.Certificates;
@@ -128,7 +129,7 @@ internal sealed class CliRoot(CliContext context, string? typedWord)
         Noun("backup", "Back up and restore the cluster", () =>
         [
             new BackupScheduleCommand(context), new BackupRunCommand(context), new BackupStatusCommand(context), new BackupListCommand(context),
-            new BackupUnscheduleCommand(context), new BackupJobCommand(context),
+            new BackupUnscheduleCommand(context), new BackupJobCommand(context), new BackupVerifyCommand(context), new DrillJobCommand(context),
             new BackupCreateCommand(context), new BackupInspectCommand(context), new BackupRestoreCommand(context),
         ]),
         Noun("cert", "Manage user certificates", () =>

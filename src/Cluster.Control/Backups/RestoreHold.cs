@@ -21,9 +21,8 @@ internal static class RestoreHold
         // Temporary jobs are what restores the volumes.
         bool mayRestore = BackupLabels.IsTemporary(service.Spec) && service.Spec.Container.OneOff is null;
         bool needsData = !restore.HasData && !mayRestore;
-        return needsData || BackupLabels.IsBackup(service.Spec)
-            ? $"the restore of backup {restore.Backup} is not complete"
-            : null;
+        bool usesRepository = BackupLabels.IsBackup(service.Spec) || BackupLabels.DrillOf(service.Spec) is not null;
+        return needsData || usesRepository ? $"the restore of backup {restore.Backup} is not complete" : null;
     }
 
     /// <summary>Whether a change of the cluster record may hold or release tasks.</summary>

@@ -226,7 +226,7 @@ public static class CloneCommands
                 .Where(static one => !one.Removing)
                 .Select(static one => one.Spec),
         ];
-        return services.Length == 0
+        return services.Length == 0 && !info.IsFromBackup
             ? ClusterError.FailedPrecondition($"clone {stack.Name} would have no services: scheduled jobs are left out")
             : new ClonePlan(deployed.Value.Stack, [.. notes.Union(deployed.Value.Notes)], services);
     }

@@ -102,7 +102,7 @@ internal sealed class StackIsolation
         foreach (string name in service.Networks.Select(static one => one.Name).Where(_clone.Names.IsOwn))
         {
             string original = _clone.Names.OriginalOf(name);
-            NetworkSpec? model = _clone.View.FindNetworkByName(original)?.Spec;
+            NetworkSpec? model = _clone.Info.IsFromBackup ? null : _clone.View.FindNetworkByName(original)?.Spec;
             bool isShared = model is not null && !StackMembers.IsOf(_clone.Info.Source, model.Labels);
             if (isShared && !_clone.Info.Allowances.Networks.Contains(original))
             {

@@ -1,9 +1,10 @@
+using Cluster.Model.Backups;
 using Cluster.Model.Parsing;
 using Cluster.Model.Problems;
 
 namespace Cluster.Control.Problems;
 
-/// <summary>Finds jobs and backups that fail, or that have not succeeded in time.</summary>
+/// <summary>Finds jobs, backups and restore drills that fail, or that have not succeeded in time.</summary>
 internal static class JobRules
 {
     public static Symptom? FindFailure(Situation situation, ServiceFacts facts)
@@ -24,7 +25,7 @@ internal static class JobRules
 
         return Symptom
             .Of(kind, service)
-            .Critical(kind == ProblemKinds.BackupFailed)
+            .Critical(kind != ProblemKinds.JobFailed)
             .Says($"{NameOf(service)} has failed", reason, $"cluster service logs --tail 50 {service.Spec.Name}");
     }
 
@@ -58,7 +59,12 @@ internal static class JobRules
     }
 
     public static string FailureKindOf(ServiceRecord service) =>
-        BackupJob.Of(service.Spec.Labels) is null ? ProblemKinds.JobFailed : ProblemKinds.BackupFailed;
+        service.Spec switch
+        {
+            var spec when BackupLabels.IsBackup(spec) => ProblemKinds.BackupFailed,
+            var spec when BackupLabels.DrillOf(spec) is not null => ProblemKinds.DrillFailed,
+            _ => ProblemKinds.JobFailed,
+        };
 
     private static string? FindFailureReason(JobStatus job, ServiceFacts facts)
     {
@@ -68,12 +74,18 @@ internal static class JobRules
             return $"its task keeps failing: {CrashRules.DescribeEnd(slot.LastEnded)}";
         }
 
+        if (job.IsFailing() && DrillResult.Of(facts.Service, job.LastFailure()) is { Error.Length: > 0 } drill)
+        {
+            return drill.Error;
+        }
+
         return job.IsFailing() ? $"its last finished run failed: {job.LastFailure()!.Message}" : null;
     }
 
     private static string NameOf(ServiceRecord service) =>
         BackupJob.Of(service.Spec.Labels) switch
         {
+            null when BackupLabels.DrillOf(service.Spec) is { } drill => $"restore drill {drill}",
             null => $"job {service.Spec.Name}",
             { Kind: BackupJob.OfCluster } => "the backup of the cluster",
             var backup => $"the backup of volume {backup.Volume}",

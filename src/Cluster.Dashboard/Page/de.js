@@ -234,6 +234,7 @@ export default {
   'requests fail': 'Anfragen schlagen fehl',
   'deployment failed': 'Deployment fehlgeschlagen',
   'overdue': 'überfällig',
+  'restore drill failed': 'Wiederherstellungstest fehlgeschlagen',
   'backup failed': 'Backup fehlgeschlagen',
   'backup overdue': 'Backup überfällig',
   'replica stale': 'Replikat veraltet',

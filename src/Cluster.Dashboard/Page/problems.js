@@ -18,6 +18,7 @@ const kinds = {
   'git-sync-failed': t('sync failed'),
   'job-failed': t('failed'),
   'job-overdue': t('overdue'),
+  'drill-failed': t('restore drill failed'),
   'backup-failed': t('backup failed'),
   'backup-overdue': t('backup overdue'),
   'replica-stale': t('replica stale'),

@@ -46,6 +46,7 @@ internal sealed class ManagerMetrics(
         (ClusterTime time, ClusterTime scheduleTime, VolumeHealth[] volumes) =
             await control.AskAsync(() => (control.Core.Now, control.Core.ScheduleNow, JudgeVolumes(committed)), ct);
         JobMetrics.Write(text, committed, time, time - scheduleTime);
+        DrillMetrics.Write(text, committed);
         GitMetrics.Write(text, committed);
         VolumeMetrics.WriteReplicas(text, volumes);
         VolumeMetrics.WriteFailovers(text, committed, failovers);

@@ -17,6 +17,9 @@ public static class BackupLabels
     public const string Keep = "cluster.backup.keep";
     public const string Timeout = "cluster.backup.timeout";
 
+    /// <summary>The label of the job of a restore drill, with the drill's name.</summary>
+    public const string Drill = "cluster.backup.drill";
+
     /// <summary>The label of a secret that exists only while a restore reads its repository.</summary>
     public const string Restore = "cluster.backup.restore";
 
@@ -31,6 +34,15 @@ public static class BackupLabels
     /// <summary>Returns the scheduled job that backs up the whole cluster, or null.</summary>
     public static ServiceRecord? FindScheduledJob(IEnumerable<ServiceRecord> services) =>
         services.FirstOrDefault(static service => !service.Removing && service.Spec.Labels.Get(Schedule) is not null);
+
+    /// <summary>Returns the name of the restore drill that the service runs, or null.</summary>
+    public static string? DrillOf(ServiceSpec service) => service.Mode.IsJob() ? service.Labels.Get(Drill) : null;
+
+    /// <summary>Returns the jobs of restore drills, sorted by name.</summary>
+    public static IEnumerable<ServiceRecord> FindDrills(IEnumerable<ServiceRecord> services) =>
+        services
+            .Where(static service => !service.Removing && DrillOf(service.Spec) is not null)
+            .OrderBy(static service => service.Spec.Name, StringComparer.Ordinal);
 
     /// <summary>Whether the service writes backups, of a volume or of the cluster.</summary>
     public static bool IsBackup(ServiceSpec service) => BackupJob.Of(service.Labels) is not null;

@@ -22,6 +22,7 @@ public static class ProblemKinds
     public const string JobOverdue = "job-overdue";
     public const string BackupFailed = "backup-failed";
     public const string BackupOverdue = "backup-overdue";
+    public const string DrillFailed = "drill-failed";
     public const string ReplicaStale = "replica-stale";
     public const string DataMissing = "data-missing";
     public const string WritesLost = "writes-lost";
@@ -45,6 +46,7 @@ public static class ProblemKinds
         JobOverdue,
         BackupFailed,
         BackupOverdue,
+        DrillFailed,
         ReplicaStale,
         DataMissing,
         WritesLost,

@@ -49,6 +49,8 @@ internal sealed class ClusterBackup
 
     public bool IsComplete => Status == "complete";
 
+    public bool IsDamaged => Status == "damaged";
+
     /// <summary>complete; failed: something was not saved; unfinished; damaged: a snapshot was deleted since.</summary>
     public string Status
     {

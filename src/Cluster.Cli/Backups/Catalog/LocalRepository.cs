@@ -116,6 +116,12 @@ internal sealed class LocalRepository : IDisposable
         return new BackupCatalog(VolumeBackup.ParseList(Encoding.UTF8.GetString(json)));
     }
 
+    /// <summary>Returns the ids of restic's files of a type, such as <c>index</c>.</summary>
+    public async Task<string[]> ListIdsAsync(string type, CancellationToken ct) =>
+        Encoding
+            .UTF8.GetString(await ReadAllAsync(["list", "--quiet", type], ct))
+            .Split('\n', StringSplitOptions.RemoveEmptyEntries);
+
     /// <summary>Returns the file of a snapshot that <see cref="WriteAsync"/> has made.</summary>
     public Task<byte[]> ReadAsync(VolumeBackup snapshot, string file, CancellationToken ct) =>
         ReadAllAsync(["dump", snapshot.Id, $"/{file}"], ct);

@@ -23,6 +23,8 @@ internal sealed class SavedState
     private readonly List<Revision> _revisions = [];
     private readonly List<StackRecord> _clones = [];
     private readonly Dictionary<ServiceId, int> _running = [];
+    private readonly List<NetworkRecord> _networks = [];
+    private readonly List<SecretRecord> _files = [];
     private readonly Dictionary<string, ByteString> _secrets = [];
     private readonly Api.Storage.Cluster _cluster;
 
@@ -72,6 +74,11 @@ internal sealed class SavedState
     public IReadOnlyList<ServiceRecord> Services => _services;
 
     public IReadOnlyList<VolumeClaim> Claims => _claims;
+
+    public IReadOnlyList<NetworkRecord> Networks => _networks;
+
+    /// <summary>All kept revisions of secrets and configs.</summary>
+    public IReadOnlyList<SecretRecord> Files => _files;
 
     /// <summary>The kept revisions of services and stacks.</summary>
     public IReadOnlyList<Revision> Revisions => _revisions;
@@ -165,8 +172,16 @@ internal sealed class SavedState
             case Row.RowOneofCase.VolumeClaim:
                 _claims.Add((VolumeClaim)RowCodec.ToModel(row));
                 break;
-            case Row.RowOneofCase.File when row.File is { Kind: Api.V1.FileKind.Secret, Replaced: false }:
-                _secrets[row.File.Name] = row.File.Content;
+            case Row.RowOneofCase.Network:
+                _networks.Add((NetworkRecord)RowCodec.ToModel(row));
+                break;
+            case Row.RowOneofCase.File:
+                _files.Add((SecretRecord)RowCodec.ToModel(row));
+                if (row.File is { Kind: Api.V1.FileKind.Secret, Replaced: false })
+                {
+                    _secrets[row.File.Name] = row.File.Content;
+                }
+
                 break;
             case Row.RowOneofCase.Task:
                 if (row.Task.ToModel() is { Status.State: TaskState.Running, DesiredState: TaskState.Running } task)

@@ -225,10 +225,10 @@ internal sealed class ClusterRestore(
     {
         foreach (ServiceRecord service in await _cluster.ListServicesAsync(ct))
         {
-            if (
-                BackupLabels.IsTemporary(service.Spec)
-                || (options.RemovesSchedules && BackupLabels.IsBackup(service.Spec))
-            )
+            bool isDrill = BackupLabels.DrillOf(service.Spec) is not null;
+            bool ranOnce = BackupLabels.IsTemporary(service.Spec) || (isDrill && service.Spec.Schedule is null);
+            bool usesRepository = isDrill || BackupLabels.IsBackup(service.Spec);
+            if (ranOnce || (options.RemovesSchedules && usesRepository))
             {
                 await _cluster.RemoveAsync(service, ct);
             }

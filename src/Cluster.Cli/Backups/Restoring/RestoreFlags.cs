@@ -52,7 +52,8 @@ internal sealed class RestoreFlags
 
     private readonly Option<bool> _noBackups = new("--no-backups")
     {
-        Description = "Remove the restored backup schedules, so that a rehearsal never writes to the repository",
+        Description =
+            "Remove the restored backup schedules and drills, so that a rehearsal never writes to the repository",
     };
 
     public IEnumerable<Option> Options => [_from, .. _credentials.Options, _backup, _dryRun, _stateOnly, .. OfNewNodes];

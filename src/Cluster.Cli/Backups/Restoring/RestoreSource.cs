@@ -23,21 +23,31 @@ internal sealed record RestoreSource(ClusterBackup Backup, SavedState State, Bac
     )
     {
         BackupCatalog catalog = await repository.OpenAsync(ct);
-        ClusterBackup backup = catalog.Choose(id);
+        RestoreSource source = await ReadAsync(repository, catalog, catalog.Choose(id), ct);
+        source.Check(options);
+        return options.IsStateOnly ? source : source with { Volumes = source.FindVolumes(options) };
+    }
+
+    /// <summary>Reads the state and the record, and selects no volumes.</summary>
+    public static async Task<RestoreSource> ReadAsync(
+        LocalRepository repository,
+        BackupCatalog catalog,
+        ClusterBackup backup,
+        CancellationToken ct
+    )
+    {
         VolumeBackup record = backup.Record
             ?? throw new CliException($"backup {backup.Id} is unfinished: choose another one");
         byte[][] files = await Task.WhenAll(
             repository.ReadAsync(backup.State, ClusterBackup.StateFile, ct),
             repository.ReadAsync(record, ClusterBackup.RecordFile, ct)
         );
-        RestoreSource source = new(
+        return new RestoreSource(
             backup,
             new SavedState(files[0], backup.Id),
             BackupRecord.Parse(files[1], backup.Id),
             catalog
         );
-        source.Check(options);
-        return options.IsStateOnly ? source : source with { Volumes = source.FindVolumes(options) };
     }
 
     /// <summary>Returns the progress of a restore that has yet to do anything.</summary>

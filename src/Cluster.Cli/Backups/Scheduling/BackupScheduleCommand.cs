@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Cluster.Cli.Backups.Catalog;
+using Cluster.Cli.Backups.Drills;
 using Cluster.Cli.Services.Flags;
 using Cluster.Cli.Volumes.Backups;
 using Cluster.Model;
@@ -114,6 +115,7 @@ internal sealed class BackupScheduleCommand : CliCommand
         }
 
         await PrintAsync(stored.ToModel(), flags, address == before?.Repository.Address ? null : generated);
+        await new DrillJobs(daemon, Context).FollowAsync(schedule.Repository, ct);
     }
 
     /// <summary>Returns the name of the secret that has the credential, or that will have it.</summary>

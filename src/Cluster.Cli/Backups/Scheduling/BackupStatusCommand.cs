@@ -1,4 +1,5 @@
 using Cluster.Api.V1;
+using Cluster.Cli.Backups.Drills;
 using Cluster.Cli.Explanations;
 using Cluster.Model.Objects;
 using Cluster.Model.Time;
@@ -9,7 +10,7 @@ namespace Cluster.Cli.Backups.Scheduling;
 
 /// <summary><c>backup status</c>: shows the schedule, and how its last run has ended.</summary>
 internal sealed class BackupStatusCommand(CliContext context)
-    : CliCommand(context, "status", "Show the backup schedule and the result of its last run")
+    : CliCommand(context, "status", "Show the backup schedule, and the results of its last run and of the drills")
 {
     public static async Task PrintSettingsAsync(TextWriter output, ServiceRecord job)
     {
@@ -40,6 +41,16 @@ internal sealed class BackupStatusCommand(CliContext context)
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
+    {
+        await PrintBackupAsync(daemon, ct);
+        foreach (ServiceRecord drill in await new DrillJobs(daemon, Context).ListAsync(ct))
+        {
+            await Output.WriteLineAsync();
+            DrillStatus.Print(Context, drill);
+        }
+    }
+
+    private async Task PrintBackupAsync(DaemonConnection daemon, CancellationToken ct)
     {
         ServiceRecord job = await BackupSchedule.RequireJobAsync(daemon, ct);
         JobRun? last = job.Job?.Present;

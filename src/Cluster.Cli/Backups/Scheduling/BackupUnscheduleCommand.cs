@@ -1,3 +1,4 @@
+using Cluster.Cli.Backups.Drills;
 using Cluster.Cli.Volumes.Backups;
 using Cluster.Model.Objects;
 
@@ -7,11 +8,21 @@ namespace Cluster.Cli.Backups.Scheduling;
 /// <c>backup unschedule</c>: removes the scheduled job. Its secrets stay: one may be the password's last copy.
 /// </summary>
 internal sealed class BackupUnscheduleCommand(CliContext context)
-    : CliCommand(context, "unschedule", "Remove the backup schedule; the repository and its backups stay")
+    : CliCommand(
+        context,
+        "unschedule",
+        "Remove the backup schedule and the drills; the repository and its backups stay"
+    )
 {
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         ServiceRecord job = await BackupSchedule.RequireJobAsync(daemon, ct);
+        DrillJobs drills = new(daemon, Context);
+        foreach (ServiceRecord drill in await drills.ListAsync(ct))
+        {
+            await drills.RemoveAsync(drill, ct);
+        }
+
         string serviceId = job.Id.ToString();
         await daemon.ChangeAsync(
             id => daemon.Control.RemoveServiceAsync(new() { RequestId = id, ServiceId = serviceId }, daemon.Soon(ct)),

@@ -117,7 +117,8 @@ internal sealed record BackupRepository(string Address, string Secret, string S3
         };
     }
 
-    private static string NameOf(ServiceSpec job, string file) =>
+    /// <summary>Returns the name of the secret that a job gets as this file, or an empty string.</summary>
+    public static string NameOf(ServiceSpec job, string file) =>
         job.Container.Secrets.FirstOrDefault(secret => secret.Target.EndsWith(file, StringComparison.Ordinal))?.Name
         ?? "";
 

@@ -65,7 +65,10 @@ internal sealed class StagedRestore : IAsyncDisposable
     /// <summary>Gives the volume the downloaded files. No container may use it.</summary>
     /// <param name="keepAs">The snapshot that keeps the files of an existing volume. Null if there must be none.</param>
     /// <param name="ct">After a cancellation, the volume has either all old or all new files.</param>
-    public async Task CommitAsync(string? keepAs, CancellationToken ct)
+    public Task CommitAsync(string? keepAs, CancellationToken ct) => CommitAsync(keepAs, _backup.About.Labels, ct);
+
+    /// <summary>The same, with other labels than those of the backup.</summary>
+    public async Task CommitAsync(string? keepAs, Model.Specs.Labels labels, CancellationToken ct)
     {
         BackupTags about = _backup.About;
         VolumeRequest request = new()
@@ -75,7 +78,7 @@ internal sealed class StagedRestore : IAsyncDisposable
             Stage = Stage.Id,
             KeepAs = keepAs ?? "",
             Identity = _volume == _backup.Volume ? about.Identity.ToString() : "",
-            Labels = { about.Labels.Items },
+            Labels = { labels.Items },
         };
         await _node.AskAsync(request, ct);
     }

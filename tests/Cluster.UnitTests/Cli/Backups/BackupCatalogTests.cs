@@ -1,4 +1,5 @@
 using Cluster.Cli.Backups.Catalog;
+using Cluster.Cli.Backups.Drills;
 using Cluster.Cli.CommandLine;
 using Cluster.Cli.Volumes.Backups;
 using Cluster.Model.Volumes;
@@ -33,6 +34,25 @@ public sealed class BackupCatalogTests
         );
         Assert.Equal("b", Catalog.Choose(null).Id);
         Assert.Equal("d", Catalog.Choose("d").Id);
+    }
+
+    [Fact]
+    public void A_drill_takes_a_damaged_backup_and_warns_of_its_age_and_of_newer_ones()
+    {
+        Add("a", day: 0);
+        Add("b", day: 1);
+        Add("c", day: 2, errors: 1);
+        Add("d", day: 3, cluster: "other");
+        _snapshots.RemoveAll(snapshot => snapshot.Id == "b-data");
+        BackupCatalog catalog = Catalog;
+
+        ClusterBackup chosen = DrillSource.Choose(catalog, Own, id: null);
+
+        Assert.Equal("b", chosen.Id);
+        Assert.Equal(
+            ["there is a newer backup, c (failed)", "the backup is 3 days old"],
+            DrillSource.FindWarnings(catalog, chosen, new(), Monday.AddDays(4))
+        );
     }
 
     [Fact]

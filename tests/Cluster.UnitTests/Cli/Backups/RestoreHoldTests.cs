@@ -42,16 +42,23 @@ public sealed class RestoreHoldTests
             Scene.AddService("agent", 1, spec => spec with { Mode = ServiceMode.Global }),
             Add("cluster-backup", BackupLabels.Schedule),
             Add("backup-data", VolumeSnapshotNames.BackupLabel),
+            Scene.AddService("drill", 1, spec =>
+                spec with
+                {
+                    Mode = ServiceMode.ReplicatedJob,
+                    Labels = Labels.Empty.With(BackupLabels.Drill, "all"),
+                }
+            ),
         ];
         Scene.AgentsObey();
-        Assert.Equal([true, false, false, false], services.Select(IsRunning));
+        Assert.Equal([true, false, false, false, false], services.Select(IsRunning));
         Assert.Equal("the restore of backup abc is not complete", Scene.CurrentOf(services[1])[0].Status.Error);
 
         SetRestore(new PendingRestore("abc") { HasData = true });
-        Assert.Equal([true, true, false, false], services.Select(IsRunning));
+        Assert.Equal([true, true, false, false, false], services.Select(IsRunning));
 
         SetRestore(null);
-        Assert.Equal([true, true, true, true], services.Select(IsRunning));
+        Assert.Equal([true, true, true, true, true], services.Select(IsRunning));
     }
 
     private ServiceId Add(string name, string label) =>

@@ -23,9 +23,16 @@ import_and_undo() {
     [[ $said == *lack*"$2"_* ]] || fail "the undo does not say which writes the old stack lacks: $said"
     cp before-import "$acknowledged"
     has_all_rows "$1"
-    expect '' cluster service ls --quiet
+    expect '' cluster service ls --quiet --filter "name=$2"
     [[ $(cluster volume ls --quiet) == *"$2"_* ]] || fail "the newer writes are gone"
 }
+
+# in_files SCRIPT: runs it in the container of Swarm's service 'files'.
+in_files() { on b "docker exec \$(docker ps --quiet --filter name=files) sh -c '$1'"; }
+kill_files() { on b 'docker ps --quiet --filter name=files | xargs docker kill' >/dev/null; }
+
+# The task runs on b, so this passes through the routing mesh.
+read_note() { curl --silent --noproxy '*' --max-time 30 "http://$(address_of a):8090/note"; }
 
 step "making the Swarm and the cluster"
 make_docker_host a 1
@@ -36,6 +43,49 @@ make_cluster a b
 
 step "importing a Swarm stack"
 import_and_undo a shop
+
+step "importing services outside a stack"
+head -c 3000 /dev/urandom >binary
+on a 'docker secret create binary -' <binary >/dev/null
+create='docker service create --detach --no-resolve-image --stop-signal KILL'
+server='python:3 python3 -m http.server --directory /files'
+on a "$create --name idle --replicas 0 --secret binary $server &&
+    $create --name agent --mode global --network host $server &&
+    $create --name files --publish 8090:8000 --mount dst=/files --constraint node.hostname==b $server" >/dev/null
+soon in_files 'echo old >/files/note' 2>/dev/null
+cluster import ssh://root@a idle agent files --yes
+soon prints old read_note
+cluster service scale idle=1
+cmp binary <(cluster task exec idle.1 cat /run/secrets/binary)
+
+step "an undo finds the anonymous volume, and needs no cluster"
+refused --force cluster --socket "$work/none.sock" import ssh://root@a idle --undo --yes
+cluster --socket "$work/none.sock" import ssh://root@a idle --undo --yes --force
+cluster service rm idle
+cluster import ssh://root@a --undo --yes
+expect old in_files 'cat /files/note'
+expect 8090 on a 'docker service inspect --format "{{range .Endpoint.Ports}}{{.PublishedPort}}{{end}}" files'
+expect 2/2 on a 'docker service ls --filter name=agent --format "{{.Replicas}}"'
+
+step "a resume copies what an old service wrote after it was started again"
+# The task ignores this signal, so the import cannot get past the stop.
+on a 'docker service update --detach --stop-signal CONT --stop-grace-period 1h --env-add STUBBORN=1 files' >/dev/null
+soon in_files 'printenv STUBBORN' &>/dev/null
+cluster import ssh://root@a files --yes >interrupted 2>&1 &
+importing=$!
+soon prints 0 on a 'docker service inspect --format "{{.Spec.Mode.Replicated.Replicas}}" files'
+kill $importing
+wait $importing || true
+grep -q 'files is DOWN.*--undo' interrupted || fail "the import does not say that the service is down: $(<interrupted)"
+kill_files
+on a 'docker service scale --detach files=1' >/dev/null
+soon in_files 'echo newer >/files/note' 2>/dev/null
+cluster import ssh://root@a files --yes &
+importing=$!
+soon prints 0 on a 'docker service inspect --format "{{.Spec.Mode.Replicated.Replicas}}" files'
+kill_files
+wait $importing
+soon prints newer read_note
 
 step "importing a Compose project"
 on a 'docker swarm leave --force' >/dev/null

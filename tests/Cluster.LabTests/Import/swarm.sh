@@ -76,11 +76,21 @@ expect 'Welcome to the shop' get c /
 expect d cluster service ps shop_db --filter desired-state=running --format '{{.Node}}'
 expect '' on a 'docker ps --quiet'
 expect '' on b 'docker ps --quiet'
+[[ $(cluster volume snapshot ls shop_data) == *before-import-* ]] || fail "the data of the undone import is gone"
 
 step "a finished import is not repeated"
 tasks=$(cluster stack ps shop --quiet)
 [[ $("${import[@]}" --yes) == *'shop: already imported'* ]] || fail "the import does not know that it has finished"
 [[ $(cluster stack ps shop --quiet) == "$tasks" ]] || fail "it has replaced tasks"
+
+step "an old service that runs again is noticed"
+on a 'docker service scale --detach shop_db=1' >/dev/null
+soon on b 'docker ps --quiet | grep -q .'
+refused 'shop_db was started again' "${import[@]}" --yes
+on a 'docker service scale --detach shop_db=0' >/dev/null
+
+step "a second import at the same time is refused"
+refused 'another import is in progress' flock "$disk/a/docker/cluster-import/lock" "${import[@]}" --undo --yes
 
 step "the original file deploys onto the imported stack"
 cluster stack deploy --quiet -c "$work/shared/shop/stack.yml" shop

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Cluster.Cli.CommandLine;
 using Cluster.Cli.Import.Planning;
 using Cluster.Cli.Import.Source;
@@ -71,7 +72,7 @@ public sealed class ImportPlanTests
     [Fact]
     public void Keeps_the_volumes_of_replicas_apart()
     {
-        _scene.Service.At("Spec.Mode.Replicated")!["Replicas"] = 2L;
+        _scene.Service.At("Spec.Mode.Replicated")!["Replicas"] = JsonNode.Parse("2");
         UseBothNodes(TaskOn(A), TaskOn(B, slot: 2));
         Assert.Equal("node.hostname in m1,w1", Assert.Single(_scene.Plan().Services.Single().Placement.Constraints));
 

@@ -33,6 +33,16 @@ public sealed class OldServiceTests
     }
 
     [Fact]
+    public void Leaves_a_finished_one_shot_service_alone()
+    {
+        _scene.Service.Remove("Endpoint");
+        Assert.True(OldService.NeedsStop(_scene.Source, _scene.Service));
+
+        Spec["TaskTemplate"]!["RestartPolicy"] = Json("""{"Condition": "none"}""");
+        Assert.False(OldService.NeedsStop(_scene.Source, _scene.Service));
+    }
+
+    [Fact]
     public void Returns_a_task_to_its_node_and_its_anonymous_volume()
     {
         _scene.Mounts.Clear();

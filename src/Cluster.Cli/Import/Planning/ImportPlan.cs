@@ -143,13 +143,7 @@ internal sealed class ImportPlan
             Findings.Obstacles.Add($"{subject} has a task on {node.Name}, and {node.Failure}");
         }
 
-        bool runs = _source.Runs(service.Name);
-        if (runs && _source.FindSwarmService(service.Name) is { } old && OldService.IsJob(old))
-        {
-            Findings.Obstacles.Add($"{subject} is a running job: wait until it has finished");
-        }
-
-        if (!runs && PlacementPlan.HasTasks(service))
+        if (!_source.Runs(service.Name) && PlacementPlan.HasTasks(service))
         {
             Findings.Differences.Add(
                 $"{subject} does not run at the source, but the import waits until it runs in the cluster"

@@ -27,9 +27,20 @@ internal sealed record OldService(
     /// <summary>Swarm ignores the case of a key, so the case tells these constraints from those of users.</summary>
     private const string PinPrefix = "NODE.ID!=";
 
-    /// <summary>Jobs are left as they are, because every update runs them again.</summary>
-    public static bool IsJob(JsonObject service) =>
-        (service.At("Spec.Mode.ReplicatedJob") ?? service.At("Spec.Mode.GlobalJob")) is not null;
+    /// <summary>Jobs and finished one-shot services are left as they are, because restoring them would run them again.</summary>
+    public static bool NeedsStop(SourceState state, JsonObject service)
+    {
+        if ((service.At("Spec.Mode.ReplicatedJob") ?? service.At("Spec.Mode.GlobalJob")) is not null)
+        {
+            return false;
+        }
+
+        bool mayFinish = service.TextAt("Spec.TaskTemplate.RestartPolicy.Condition") is "none" or "on-failure";
+        bool isWanted = state.Objects.Tasks.Any(task =>
+            task.TextAt("ServiceID") == service.TextAt("ID") && task.TextAt("DesiredState") is "ready" or "running"
+        );
+        return !mayFinish || isWanted || service.IsSet("Endpoint.Ports");
+    }
 
     public static OldService Capture(SourceState state, JsonObject service)
     {

@@ -131,7 +131,7 @@ internal sealed class ImportRun(ImportSession session, ImportRecord record)
                 .. _record
                     .Services.Select(source.FindSwarmService)
                     .OfType<JsonObject>()
-                    .Where(static service => !OldService.IsJob(service))
+                    .Where(service => OldService.NeedsStop(source, service))
                     .Select(service => OldService.Capture(source, service)),
             ],
 

@@ -24,21 +24,7 @@ internal sealed class OldServices(SourceHosts hosts, ImportRecord record, Pollin
             await UpdateAsync(service, service.Stop, ct);
         }
 
-        if (record.Containers.Count > 0)
-        {
-            // With 'restart: always', a stopped container would start again after a reboot.
-            string ids = string.Join(
-                ' ',
-                record.Containers.Select(static container => ShellText.Quote(container.Name))
-            );
-            await Main.Shell.RunAsync(
-                "stopping containers",
-                $"docker update --restart no {ids} && docker stop {ids}",
-                Privilege.Root,
-                ct
-            );
-        }
-
+        await StopContainersAsync(ct);
         await polling.UntilAsync(() => FindRunningAsync(ct), ct);
     }
 
@@ -70,7 +56,15 @@ internal sealed class OldServices(SourceHosts hosts, ImportRecord record, Pollin
     {
         foreach (OldService service in record.SwarmServices)
         {
+            // Swarm would start a second task on the volume of one that is still stopping.
+            await polling.UntilAsync(() => FindStoppingTaskAsync(service, ct), ct);
             await UpdateAsync(service, spec => service.Restore(spec, hosts.Nodes.Select(static node => node.Id)), ct);
+        }
+
+        if (record.StartedAt is null)
+        {
+            // An interrupted stop continues in dockerd, and would end a container that seems to be running.
+            await StopContainersAsync(ct);
         }
 
         foreach (OldContainer container in record.Containers)
@@ -91,6 +85,34 @@ internal sealed class OldServices(SourceHosts hosts, ImportRecord record, Pollin
         }
     }
 
+    private async Task StopContainersAsync(CancellationToken ct)
+    {
+        if (record.Containers.Count > 0)
+        {
+            // With 'restart: always', a stopped container would start again after a reboot.
+            string ids = string.Join(
+                ' ',
+                record.Containers.Select(static container => ShellText.Quote(container.Name))
+            );
+            await Main.Shell.RunAsync(
+                "stopping containers",
+                $"docker update --restart no {ids} && docker stop {ids}",
+                Privilege.Root,
+                ct
+            );
+        }
+    }
+
+    private async Task<string?> FindStoppingTaskAsync(OldService service, CancellationToken ct)
+    {
+        bool isStopping = (await Main.ListTasksAsync([service.Name], ct))
+            .Where(task => hosts.Reachable.Any(node => node.Id == task.TextAt("NodeID")))
+            .Any(static task =>
+                task.TextAt("DesiredState") != "running" && task.TextAt("Status.State") is "starting" or "running"
+            );
+        return isStopping ? $"an old task of {service.Name} is still stopping" : null;
+    }
+
     /// <summary>Swarm deletes a task's anonymous volumes with its container, unless another container has them.</summary>
     private async Task KeepAnonymousVolumesAsync(SourceState state, CancellationToken ct)
     {
@@ -103,12 +125,17 @@ internal sealed class OldServices(SourceHosts hosts, ImportRecord record, Pollin
         {
             DockerClient docker = hosts.On(owner.Node.Id);
             string name = $"cluster-import-{owner.Name}";
+
+            // By name: Docker does not count a volume as used by a container that only has it through VolumesFrom.
+            IEnumerable<string> mounts = owner.VolumeMounts.Select(static mount =>
+                $"{mount.Volume}:{mount.Target}:nocopy"
+            );
             JsonObject keeper = new()
             {
                 ["Image"] = owner.Json.TextAt("Image"),
                 ["Entrypoint"] = JsonText.Of(["/never-started"]),
                 ["Labels"] = new JsonObject { [SourceContainer.KeeperLabel] = owner.Service },
-                ["HostConfig"] = new JsonObject { ["VolumesFrom"] = JsonText.Of([owner.Id]), ["NetworkMode"] = "none" },
+                ["HostConfig"] = new JsonObject { ["Binds"] = JsonText.Of(mounts), ["NetworkMode"] = "none" },
             };
             if (await docker.FindAsync($"containers/{name}/json", ct) is null)
             {
@@ -141,7 +168,7 @@ internal sealed class OldServices(SourceHosts hosts, ImportRecord record, Pollin
             JsonObject? now = await Main.FindAsync($"containers/{container.Name}/json", ct);
             if (now.TextAt("State.Status") == "exited")
             {
-                // It was still stopping, or has given up on a dependency that was not ready.
+                // It has given up on a dependency that was not ready.
                 await Main.PostAsync($"containers/{container.Name}/start", body: null, ct);
             }
 

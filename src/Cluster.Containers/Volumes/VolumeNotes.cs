@@ -58,7 +58,7 @@ internal sealed class VolumeNotes(string directory)
     /// </summary>
     public bool IsOutdated(VolumeUse volume) =>
         volume.Labels.Get(StackRecord.Label) is { } stack && Read(volume.Name).Labels is var known
-            && known.Get(StackRecord.Label) == stack && !known.Equals(volume.Labels)
+            && known.Get(StackRecord.Label) == stack && !known.Equals(Model.Import.ImportSource.Keep(known, volume.Labels))
             && known.Get(Model.Clones.CloneNames.OwnerLabel) == volume.Labels.Get(Model.Clones.CloneNames.OwnerLabel);
 
     /// <summary>

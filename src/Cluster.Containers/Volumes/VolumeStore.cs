@@ -59,7 +59,12 @@ internal sealed partial class VolumeStore(string directory) : IDisposable
         try
         {
             PrivateDirectory.Ensure(directory); // a volume may hold programs with setuid bits, and files that its container alone may read
-            if (_notes.IsOutdated(volume)) _notes.Write(volume.Name, SettingsOf(volume.Name) with { Labels = volume.Labels });
+            if (_notes.IsOutdated(volume))
+            {
+                VolumeSettings known = SettingsOf(volume.Name);
+                _notes.Write(volume.Name, known with { Labels = Model.Import.ImportSource.Keep(known.Labels, volume.Labels) });
+            }
+
             if (!IsReady(volume)) await MakeReadyAsync(volume, overlay, mountPoint, ct);
             return path;
         }

@@ -3,6 +3,7 @@ using Cluster.Cli.CommandLine;
 using Cluster.Cli.Import.Planning;
 using Cluster.Cli.Import.Source;
 using Cluster.Cli.Import.Translation;
+using Cluster.Model.Import;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Xunit;
@@ -110,7 +111,7 @@ public sealed class ImportPlanTests
         NetworkSpec proxy = new() { Name = "proxy" };
         _scene.Target = _scene.Target with
         {
-            Networks = [proxy with { Labels = Labels.Empty.With(TargetState.SourceLabel, source) }],
+            Networks = [proxy with { Labels = Labels.Empty.With(ImportSource.Label, source) }],
         };
 
         Assert.Contains(line, _scene.Plan(_scene.Translate() with { ExternalNetworks = [proxy] }).Findings.Lines);

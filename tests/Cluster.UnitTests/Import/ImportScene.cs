@@ -3,6 +3,7 @@ using Cluster.Cli.Import.Planning;
 using Cluster.Cli.Import.Source;
 using Cluster.Cli.Import.Translation;
 using Cluster.Model.Ids;
+using Cluster.Model.Import;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
@@ -73,9 +74,7 @@ internal sealed class ImportScene
     public NodeVolumes AddTargetVolume(string node, string source)
     {
         NodeVolumes volumes = Target.Volumes.Single(one => one.NodeName == node);
-        volumes.Volumes.Add(
-            new Cluster.Api.V1.Volume { Name = "data", Labels = { [TargetState.SourceLabel] = source } }
-        );
+        volumes.Volumes.Add(new Cluster.Api.V1.Volume { Name = "data", Labels = { [ImportSource.Label] = source } });
         return volumes;
     }
 

@@ -12,7 +12,8 @@ namespace Cluster.Cli.Import.Planning;
 internal sealed record PlannedImage(PinnedImage Pin, SourceNode? Holder = null, string Id = "");
 
 /// <summary>Finds out how the cluster gets exactly the image that a service runs, wherever its tag points by now.</summary>
-internal sealed class ImageChoice(ImportSession session, SourceState source, ImportPlan plan)
+/// <param name="tags">The names of the managers' images.</param>
+internal sealed class ImageChoice(ImportSession session, SourceState source, ImportPlan plan, string[] tags)
 {
     public async Task AddAsync(ServiceSpec service, CancellationToken ct)
     {
@@ -86,6 +87,13 @@ internal sealed class ImageChoice(ImportSession session, SourceState source, Imp
         }
 
         string tag = name is { IsName: true, Id: null } ? tagged : $"imported:{service.Name}";
+        if (tags.Contains(tag))
+        {
+            plan.Findings.Differences.Add(
+                $"the cluster has an image {tag}: the tag moves to the imported one, and services that name a digest keep theirs"
+            );
+        }
+
         ImagePlatform platform = new(image.TextAt("Os"), image.TextAt("Architecture"));
         return new PlannedImage(new PinnedImage(tag, [platform]), node, image.TextAt("Id"));
     }

@@ -1,6 +1,7 @@
 using Cluster.Cli.Import.Progress;
 using Cluster.Cli.Import.Source;
 using Cluster.Cli.Import.Translation;
+using Cluster.Model.Import;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
@@ -163,7 +164,7 @@ internal sealed class ImportPlan
     private NetworkSpec PlanNetwork(NetworkSpec network)
     {
         AddObject($"network {network.Name}", _target.Find(network)?.Labels, "kept");
-        return network with { Labels = network.Labels.With(TargetState.SourceLabel, _source.Id) };
+        return network with { Labels = network.Labels.With(ImportSource.Label, _source.Id) };
     }
 
     private TranslatedFile PlanFile(TranslatedFile file)
@@ -181,7 +182,7 @@ internal sealed class ImportPlan
 
         return file with
         {
-            Spec = file.Spec with { Labels = file.Spec.Labels.With(TargetState.SourceLabel, _source.Id) },
+            Spec = file.Spec with { Labels = file.Spec.Labels.With(ImportSource.Label, _source.Id) },
         };
     }
 
@@ -193,7 +194,7 @@ internal sealed class ImportPlan
         {
             Findings.Actions.Add(subject);
         }
-        else if (present.Get(TargetState.SourceLabel) == _source.Id)
+        else if (present.Get(ImportSource.Label) == _source.Id)
         {
             Findings.Actions.Add($"{subject} (from an earlier import: {outcome})");
         }

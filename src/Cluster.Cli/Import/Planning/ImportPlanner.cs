@@ -1,9 +1,11 @@
+using Cluster.Cli.Images;
 using Cluster.Cli.Import.Data;
 using Cluster.Cli.Import.Progress;
 using Cluster.Cli.Import.Source;
 using Cluster.Cli.Import.Steps;
 using Cluster.Cli.Import.Translation;
 using Cluster.Cli.Routes;
+using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 
 namespace Cluster.Cli.Import.Planning;
@@ -56,9 +58,10 @@ internal sealed class ImportPlanner(ImportSession session, SourceState source, T
                 from shared in StackGroups.Shared(stack, other)
                 select $"{shared} is no longer shared with {other.Spec.Name}, unless you import both together"
             );
+            plans.Add(plan);
+            CheckVolumeCounts(plan, plans);
             await CheckAsync(plan, ct);
             await session.PrintAsync($"import {plan.Record.Name}", plan.Findings.Lines);
-            plans.Add(plan);
         }
 
         foreach (
@@ -74,6 +77,24 @@ internal sealed class ImportPlanner(ImportSession session, SourceState source, T
             : throw new CliException($"the plan has obstacles, so it was not started. The first: {obstacle}");
     }
 
+    /// <summary>The scheduler finds only the volumes that a node reports.</summary>
+    private void CheckVolumeCounts(ImportPlan plan, List<ImportPlan> plans)
+    {
+        foreach (NodeRecord node in target.Nodes.Where(node => plan.Record.Volumes.Any(copy => copy.Node == node.Name)))
+        {
+            IEnumerable<string> incoming = plans
+                .SelectMany(static one => one.Record.Volumes)
+                .Where(copy => copy.Node == node.Name)
+                .Select(static copy => copy.Name);
+            if (node.Description.Volumes.Union(incoming).Count() > NodeDescription.MaxVolumes)
+            {
+                plan.Findings.Obstacles.Add(
+                    $"{node.Name} would have more than {NodeDescription.MaxVolumes} volumes: remove some, or use --map"
+                );
+            }
+        }
+    }
+
     private async Task CheckAsync(ImportPlan plan, CancellationToken ct)
     {
         // The managers would only repeat an obstacle that is already known.
@@ -82,7 +103,9 @@ internal sealed class ImportPlanner(ImportSession session, SourceState source, T
             await plan.Findings.CheckAsync("the managers' dry run", () => TryDeployAsync(plan, stack, ct), ct);
         }
 
-        ImageChoice images = new(session, source, plan);
+        using ImageHosts managers = await ImageHosts.OpenAsync(session.Context, session.Daemon, ct);
+        string[] tags = [.. (await managers.ListAsync(new(), ct)).Select(static image => image.Reference)];
+        ImageChoice images = new(session, source, plan, tags);
         foreach (ServiceSpec service in plan.Services)
         {
             await plan.Findings.CheckAsync($"service {service.Name}", () => images.AddAsync(service, ct), ct);

@@ -54,7 +54,7 @@ internal sealed class PlacementPlan(
         findings.Differences.AddRange(
             constraints
                 .Except(service.Placement.Constraints)
-                .Select(added => $"service {service.Name} gets the constraint {added}")
+                .Select(added => $"service {service.Name} gets the constraint {added}: put it in your Compose file too")
         );
 
         // A missing directory must fail the task, and not become an empty database.

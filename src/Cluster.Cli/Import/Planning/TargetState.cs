@@ -1,5 +1,6 @@
 using Cluster.Cli.Import.Progress;
 using Cluster.Cli.Volumes;
+using Cluster.Model.Import;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
@@ -9,9 +10,6 @@ namespace Cluster.Cli.Import.Planning;
 /// <summary>What the cluster has at one moment.</summary>
 internal sealed record TargetState(string Id, IReadOnlyList<NodeRecord> Nodes)
 {
-    /// <summary>Has the id of the source on what an import creates. An import touches nothing without it.</summary>
-    public const string SourceLabel = "cluster.import.source";
-
     public IReadOnlyList<string> Stacks { get; init; } = [];
 
     public IReadOnlyList<ServiceSpec> Services { get; init; } = [];
@@ -74,7 +72,8 @@ internal sealed record TargetState(string Id, IReadOnlyList<NodeRecord> Nodes)
         }
 
         bool isForeign =
-            Find(copy) is { } volume && volume.Labels.GetValueOrDefault(SourceLabel) != copy.Labels[SourceLabel];
+            Find(copy) is { } volume
+            && volume.Labels.GetValueOrDefault(ImportSource.Label) != copy.Labels[ImportSource.Label];
         return isForeign ? $"{copy} already exists, and is not from this source" : null;
     }
 }

@@ -1,6 +1,7 @@
 using Cluster.Cli.Import.Progress;
 using Cluster.Cli.Import.Source;
 using Cluster.Cli.Import.Translation;
+using Cluster.Model.Import;
 using Cluster.Model.Specs;
 
 namespace Cluster.Cli.Import.Planning;
@@ -85,7 +86,7 @@ internal sealed class VolumePlan(
 
     private void Add(TranslatedVolume volume, SourceVolume original)
     {
-        Labels labels = volume.Labels.With(TargetState.SourceLabel, source.Id);
+        Labels labels = volume.Labels.With(ImportSource.Label, source.Id);
         ImportedVolume copy = new(
             original.Node.Id,
             original.Directory,

@@ -4,6 +4,7 @@ using Cluster.Cli.Services;
 using Cluster.Model.Routes.Traefik;
 using Grpc.Core;
 using StackSpec = Cluster.Model.Specs.StackSpec;
+using TaskState = Cluster.Model.States.TaskState;
 
 namespace Cluster.Cli.Import.Steps;
 
@@ -90,9 +91,37 @@ internal sealed class NewServices(ImportSession session, ImportRecord record)
         );
     }
 
+    /// <summary>Returns the ids of the nodes on which their containers may be running.</summary>
+    public async Task<HashSet<string>> FindNodesAsync(CancellationToken ct)
+    {
+        HashSet<string> nodes = [];
+        foreach (Service service in await ListAsync(ct))
+        {
+            nodes.UnionWith(
+                (await _daemon.ListTasksAsync(service.Id, "", ct))
+                    .Where(static task => task.Status.State is < TaskState.Complete or TaskState.Orphaned)
+                    .Select(static task => task.NodeId.ToString())
+            );
+        }
+
+        return nodes;
+    }
+
+    /// <summary>The managers remove a service without waiting for its tasks on nodes that are down.</summary>
+    public async Task RequireReadyAsync(HashSet<string> nodeIds, CancellationToken ct)
+    {
+        List<Node> nodes = await _daemon.ListNodesAsync(ct);
+        if (nodes.Find(node => nodeIds.Contains(node.Id) && node.Status.State != NodeState.Ready) is { } down)
+        {
+            throw new CliException($"node {down.Spec.Name} has a task and is down");
+        }
+    }
+
     /// <summary>Returns when their containers are gone. Volumes stay.</summary>
     public async Task RemoveAsync(CancellationToken ct)
     {
+        HashSet<string> nodes = await FindNodesAsync(ct);
+
         // The managers keep a stack whose networks or secrets others use. Its services then go one by one, and a
         // Traefik only after those that it protects.
         await TryRemoveStacksAsync(ct);
@@ -119,6 +148,7 @@ internal sealed class NewServices(ImportSession session, ImportRecord record)
                 await ListAsync(ct) is [var left, ..] ? $"the new service {left.Spec.Name} has not stopped" : null,
             ct
         );
+        await RequireReadyAsync(nodes, ct);
     }
 
     /// <summary>Returns the managers' reasons for keeping some.</summary>

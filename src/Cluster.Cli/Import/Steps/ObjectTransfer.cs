@@ -1,6 +1,7 @@
 using Cluster.Cli.Import.Planning;
 using Cluster.Cli.Import.Source;
 using Cluster.Cli.Import.Translation;
+using Cluster.Model.Import;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
@@ -79,7 +80,7 @@ internal sealed class ObjectTransfer(DaemonConnection daemon, ImportPlan plan, T
 
     /// <summary>If not, the object is created, and the managers refuse a name that was taken since the plan.</summary>
     private static bool HaveSameSource(Labels wanted, Labels? present) =>
-        wanted.Get(TargetState.SourceLabel) == present?.Get(TargetState.SourceLabel);
+        wanted.Get(ImportSource.Label) == present?.Get(ImportSource.Label);
 
     private static bool AddMissing(Api.V1.NodeSpec spec, Labels labels)
     {

@@ -31,6 +31,16 @@ internal sealed class UndoRun(ImportSession session, ImportRecord record)
         }
 
         await TryInClusterAsync(() => RequireSameClusterAsync(ct), ct);
+        if (!session.Options.IsForced)
+        {
+            // With --force, the services still stop on the nodes that are up.
+            NewServices services = new(session, record);
+            await TryInClusterAsync(
+                async () => await services.RequireReadyAsync(await services.FindNodesAsync(ct), ct),
+                ct
+            );
+        }
+
         List<string> lines = [$"the old services lack all writes since {Format(started)}"];
         foreach (ImportedVolume copy in record.Volumes)
         {
@@ -55,7 +65,7 @@ internal sealed class UndoRun(ImportSession session, ImportRecord record)
         if (_clusterFailure is not null)
         {
             session.Note(
-                $"warning: the new services may still be running ({_clusterFailure}): remove {record.Name} from that cluster"
+                $"warning: the new services may still be running ({_clusterFailure}): make sure that they stop"
             );
         }
 

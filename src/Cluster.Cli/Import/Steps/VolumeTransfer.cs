@@ -20,7 +20,8 @@ internal sealed class VolumeTransfer(ImportSession session, IReadOnlyList<Import
     public static VolumeSync CreateSync(ImportSession session, ImportedVolume copy)
     {
         TimeProvider time = session.Context.Time;
-        long? shownAt = null;
+        long shownAt = 0;
+        long previousBytes = long.MaxValue;
         return new VolumeSync(
             session.Hosts.On(copy.SourceNodeId).Shell,
             copy.Directory,
@@ -36,8 +37,14 @@ internal sealed class VolumeTransfer(ImportSession session, IReadOnlyList<Import
 
         void Show(long bytes)
         {
-            shownAt ??= time.GetTimestamp();
-            if (time.GetElapsedTime(shownAt.Value) >= ProgressPeriod)
+            if (bytes < previousBytes)
+            {
+                // Another copy has begun.
+                shownAt = time.GetTimestamp();
+            }
+
+            previousBytes = bytes;
+            if (time.GetElapsedTime(shownAt) >= ProgressPeriod)
             {
                 shownAt = time.GetTimestamp();
                 session.Note($"{copy}: {HumanText.DecimalSize(bytes)} sent");

@@ -104,7 +104,8 @@ internal sealed class ImportPlanner(ImportSession session, SourceState source, T
         }
 
         using ImageHosts managers = await ImageHosts.OpenAsync(session.Context, session.Daemon, ct);
-        string[] tags = [.. (await managers.ListAsync(new(), ct)).Select(static image => image.Reference)];
+        Api.V1.ListImagesRequest all = new() { Filter = new() };
+        string[] tags = [.. (await managers.ListAsync(all, ct)).Select(static image => image.Reference)];
         ImageChoice images = new(session, source, plan, tags);
         foreach (ServiceSpec service in plan.Services)
         {

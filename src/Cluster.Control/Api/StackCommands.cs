@@ -30,6 +30,7 @@ public static class StackCommands
     {
         if (commit.Length > StackRelease.MaxCommitLength || !commit.All(char.IsAsciiHexDigit))
             return ClusterError.Invalid($"commit: must be a Git commit's hash of up to {StackRelease.MaxCommitLength} hexadecimal digits");
+        spec = Import.ImportedMounts.Keep(transaction, spec);
         return Clones.CloneGuard.Deploy(transaction, spec, admitted => Apply(transaction, admitted, prune, ids, commit, restored: 0));
     }
 

@@ -20,6 +20,7 @@ internal static partial class MountRights
         CopyPolicy.CopiesLabel,
         CopyPolicy.EveryLabel,
         SizeLimit.Label,
+        AnonymousVolume.ImportedLabel,
         Model.Clones.CloneNames.OwnerLabel,
     ];
 

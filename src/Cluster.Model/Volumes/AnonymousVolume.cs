@@ -12,6 +12,9 @@ public static class AnonymousVolume
     /// <summary>The label that Docker uses.</summary>
     public const string Label = "com.docker.volume.anonymous";
 
+    /// <summary>Marks the mount of a volume that was anonymous until an import named it.</summary>
+    public const string ImportedLabel = "cluster.import.anonymous";
+
     public static readonly Labels Labels = Labels.Empty.With(Label, "");
 
     /// <summary>Derives the name from the id, so that the volume can be found again without storing its name.</summary>

@@ -81,6 +81,7 @@ internal sealed class VolumeTranslator(string? stack, DockerObjects docker)
     {
         string name = service + string.Concat(mount.Target.Select(static c => char.IsAsciiLetterOrDigit(c) ? c : '_'));
         Labels labels = stack is null ? mount.VolumeLabels : mount.VolumeLabels.With(StackRecord.Label, stack);
+        labels = labels.With(AnonymousVolume.ImportedLabel, "true");
         if (sources is [var only])
         {
             // With volumes_from, another service may have named it already.
@@ -97,10 +98,7 @@ internal sealed class VolumeTranslator(string? stack, DockerObjects docker)
             name += "_{{.Task.Slot}}";
         }
 
-        remarks.Note(
-            $"the anonymous volume at {mount.Target} becomes the volume {name}: "
-                + "add it to your Compose file before you deploy that, or the service gets an empty one"
-        );
+        remarks.Note($"the anonymous volume at {mount.Target} becomes the volume {name}");
         return WithActualStorage(mount with { Source = name, VolumeLabels = labels }, sources, remarks);
     }
 

@@ -4,7 +4,7 @@ import signal
 import sys
 from contextlib import closing
 from http import HTTPStatus
-from http.server import BaseHTTPRequestHandler, HTTPServer
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 import psycopg2
@@ -36,4 +36,4 @@ class Handler(BaseHTTPRequestHandler):
 
 
 signal.signal(signal.SIGTERM, lambda *_: sys.exit())
-HTTPServer(("", 8000), Handler).serve_forever()
+ThreadingHTTPServer(("", 8000), Handler).serve_forever()

@@ -124,7 +124,14 @@ internal sealed class ServiceOutcomes(
         }
 
         TaskRecord? last = after.TasksOfSlot(service.Id, lost.Slot).MaxBy(static task => task.Meta.CreatedVersion);
-        return last is { Status.Error: { Length: > 0 } error } ? error : "its task has not started, even with the node";
+        if (last is not { Status.Error: { Length: > 0 } error })
+        {
+            return "its task has not started, even with the node";
+        }
+
+        // The scheduler's advice follows the cause. It includes giving up the data, which nobody should do in advance.
+        int end = error.IndexOf("); ", StringComparison.Ordinal);
+        return end < 0 ? error : error[..(end + 1)];
     }
 
     private IEnumerable<string> NotesOf(ServiceRecord service, TaskRecord[] started, TaskRecord[] kept)

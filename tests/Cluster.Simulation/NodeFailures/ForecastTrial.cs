@@ -133,18 +133,13 @@ internal sealed class ForecastTrial(DrawnCluster cluster)
         };
         Assert.True(isEffectTrue, $"{name} is not {forecast.Effect}");
 
-        // A stale replica's message has its lag, which the leader stores exactly only when the primary is lost.
-        string[] errors = [.. cluster.State.TasksOfService(service.Id).Select(static task => Cause(task.Status.Error))];
-        foreach (
-            string reason in forecast.Reasons.Where(static one =>
-                one.StartsWith("no suitable node", StringComparison.Ordinal)
-            )
-        )
+        string errors = Join(cluster.State.TasksOfService(service.Id).Select(static task => task.Status.Error));
+        foreach (string reason in forecast.Reasons)
         {
-            Assert.True(errors.Contains(Cause(reason)), $"{name}: predicted '{reason}', but got '{Join(errors)}'");
+            bool isFromScheduler = reason.StartsWith("no suitable node", StringComparison.Ordinal);
+            bool isShown = errors.Contains(reason, StringComparison.Ordinal);
+            Assert.True(isShown || !isFromScheduler, $"{name}: predicted '{reason}', but got '{errors}'");
         }
-
-        static string Cause(string text) => text.Split("at least")[0];
     }
 
     private void CompareVolume(VolumeForecast volume, ClusterTime newestReplica, ClusterTime killedAt)

@@ -128,7 +128,12 @@ public sealed class FailureForecasterTests
         _scene.Report(Assert.Single(_scene.CurrentOf(job)), end);
         _scene.Advance(TimeSpan.FromMinutes(10));
 
-        VolumeForecast volume = Assert.Single(Without("w1").Volumes);
+        FailureForecast forecast = Without("w1");
+        Assert.Equal(
+            "no suitable node (w1 is down, and has its data in volume data)",
+            forecast.Services[^1].Reasons[0]
+        );
+        VolumeForecast volume = Assert.Single(forecast.Volumes);
         Assert.Equal((VolumeEffect.Unavailable, seconds), (volume.Effect, volume.Loss?.TotalSeconds));
     }
 

@@ -56,6 +56,7 @@ internal static class Program
         ("logs", LogSearchBenchmark.RunAsync),
         ("volumes", VolumeBenchmark.RunAsync),
         ("failover", FailoverBenchmark.RunAsync),
+        ("clone", Clones.CloneBenchmark.RunAsync),
         ("restore", RestoreBenchmark.RunAsync),
     ];
 

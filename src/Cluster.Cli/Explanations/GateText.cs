@@ -7,7 +7,7 @@ namespace Cluster.Cli.Explanations;
 /// <summary>Explains what a service's new version waits for, and shows the log of a dependency that failed.</summary>
 internal static class GateText
 {
-    public const string Skipped = "was not run, because a rollback does not run migrations";
+    public const string Skipped = "was not run, because rollbacks and clones do not repeat migrations";
 
     /// <summary>Returns the lines of <c>explain</c>.</summary>
     public static async Task<IReadOnlyList<string>> TellAsync(

@@ -70,9 +70,14 @@ internal static class CloneGuard
         }
 
         ServiceSpec? isolated = new ServiceIsolation(context).Apply(spec);
+        if (context.Error is { } refused)
+        {
+            return refused;
+        }
+
         if (isolated is null || context.Notes.Count > 0)
         {
-            return context.Error ?? Refuse(clone, string.Join("; ", context.Notes));
+            return Refuse(clone, string.Join("; ", context.Notes));
         }
 
         return isolated.Networks.All(network => MayUse(view, clone, network.Name))

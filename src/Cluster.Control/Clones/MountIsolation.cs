@@ -63,9 +63,16 @@ internal sealed partial class MountIsolation(IsolationContext clone, ServiceSpec
 
         // Copies are named after the volumes of the original service.
         string source = ServicePlaceholder().Replace(mount.Source, _ => clone.Names.OriginalOf(service.Name));
+        string own = clone.Names.Of(source);
+        IEnumerable<string> longerNames = clone.View.Stacks.Select(static stack => stack.Name).Where(clone.Names.IsOwn);
+        if (longerNames.FirstOrDefault(name => own.StartsWith($"{name}_", StringComparison.Ordinal)) is { } other)
+        {
+            clone.Refuse(service, $"the name of volume {own} belongs to stack {other}: rename the volume");
+        }
+
         return mount with
         {
-            Source = clone.Names.Of(source),
+            Source = own,
             VolumeLabels = CloneNames.Relabel(mount.VolumeLabels, clone.Names.VolumeLabels),
         };
     }

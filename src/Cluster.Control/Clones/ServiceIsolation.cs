@@ -158,6 +158,9 @@ internal sealed class ServiceIsolation(IsolationContext clone)
             own.Add(new NetworkAttachment(network.Key, default, [.. aliases]));
         }
 
+        // Compose sorts by name, and the source's names may sort differently. The same file must give the same spec.
+        own.Sort(static (one, other) => string.CompareOrdinal(one.Name, other.Name));
+
         // On a shared network, an alias or a host name would take connections from production.
         NetworkAttachment[] shared =
         [

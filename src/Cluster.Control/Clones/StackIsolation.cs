@@ -32,12 +32,12 @@ internal sealed class StackIsolation
         _networks.AddRange(spec.Networks.Select(OwnNetwork));
         _files.AddRange(spec.Secrets.Select(OwnFile));
         List<ServiceSpec> services = [];
-        foreach (ServiceSpec original in spec.Services)
+        foreach (ServiceSpec original in spec.Services.Select(WithAddedRoutes))
         {
-            if (new ServiceIsolation(_clone).Apply(WithAddedRoutes(original)) is { } service)
+            if (new ServiceIsolation(_clone).Apply(original) is { } service)
             {
                 AddNetworksOf(service);
-                AddFilesOf(service);
+                AddFilesOf(original, service);
                 services.Add(service);
             }
         }
@@ -119,28 +119,31 @@ internal sealed class StackIsolation
         }
     }
 
-    private void AddFilesOf(ServiceSpec service)
+    /// <summary>Copies only what the original spec names, because that is what the caller's rights were checked for.</summary>
+    private void AddFilesOf(ServiceSpec original, ServiceSpec isolated)
     {
-        foreach (SecretReference file in service.Container.Secrets)
+        foreach (SecretReference file in original.Container.Secrets)
         {
-            AddFile(service, file.Kind, file.Name);
+            AddFile(isolated, file.Kind, file.Name);
         }
 
-        foreach (string page in service.Routes.SelectMany(UpstreamResolver.PageConfigs))
+        string[] shown = [.. isolated.Routes.SelectMany(UpstreamResolver.PageConfigs)];
+        IEnumerable<string> pages = original.Routes.SelectMany(UpstreamResolver.PageConfigs);
+        foreach (string page in pages.Where(page => shown.Contains(_clone.Names.Of(page))))
         {
-            AddFile(service, SecretKind.Config, page);
+            AddFile(isolated, SecretKind.Config, page);
         }
     }
 
-    private void AddFile(ServiceSpec service, SecretKind kind, string name)
+    private void AddFile(ServiceSpec service, SecretKind kind, string originalName)
     {
+        string name = _clone.Names.Of(originalName);
         bool isDeclared = _files.Exists(file => file.Kind == kind && file.Name == name);
         if (isDeclared || _clone.View.FindSecretByName(kind, name) is not null)
         {
             return;
         }
 
-        string originalName = _clone.Names.OriginalOf(name);
         if (_clone.Info.IsFromBackup || _clone.View.FindSecretByName(kind, originalName) is not { } original)
         {
             string problem = _clone.Info.IsFromBackup ? "is not in the backup" : "does not exist";

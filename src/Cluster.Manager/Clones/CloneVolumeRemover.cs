@@ -47,7 +47,11 @@ internal sealed partial class CloneVolumeRemover(
         try
         {
             CloneNames names = new(clone);
-            IEnumerable<NodeRecord> holders = control.Committed.Current.Nodes.Where(names.MayHaveVolumesOn);
+
+            // The copy of an interrupted command may not be reported yet.
+            IEnumerable<NodeRecord> holders = control.Committed.Current.Nodes.Where(node =>
+                !clone.CloneInfo!.IsStarted || names.MayHaveVolumesOn(node)
+            );
             bool[] areClean = await Task.WhenAll(holders.Select(node => CleanAsync(clone, node, ct)));
 
             // A volume that is moving may be on no node at the moment.
@@ -68,13 +72,13 @@ internal sealed partial class CloneVolumeRemover(
     /// <summary>Returns whether the node has no volume of the clone, and has reported that.</summary>
     private async Task<bool> CleanAsync(StackRecord clone, NodeRecord node, CancellationToken ct)
     {
+        CloneNames names = new(clone);
         V1.NodeVolumes found = await volumes.AskAsync(node, new V1.ListNodeVolumesRequest(), ct);
         if (found.Error.Length > 0)
         {
-            return false;
+            return !names.MayHaveVolumesOn(node);
         }
 
-        CloneNames names = new(clone);
         V1.Volume[] own = [.. found.Volumes.Where(volume => names.IsOwnVolume(volume.Name, volume.Labels))];
         foreach (V1.Volume volume in own.Where(static volume => volume.Containers.Count == 0))
         {

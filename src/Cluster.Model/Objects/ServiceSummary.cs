@@ -28,7 +28,7 @@ public sealed record ServiceSummary(
     private static string NoteOf(ServiceRecord service) => service switch
     {
         { IsHeld: true } => "stopped for a rollback with data",
-        { IsRunSkipped: true } => "skipped by a rollback",
+        { IsRunSkipped: true } => "skipped by a rollback or clone",
         { Gate: { HasFailed: true, Previous.IsNone: true } gate } => $"not started: {gate.Dependency} failed",
         { Gate: { HasFailed: true } gate } => $"previous version: {gate.Dependency} failed",
         { Gate: { Dependency.Length: > 0, Previous.IsNone: true } gate } => $"waits for {gate.Dependency}",

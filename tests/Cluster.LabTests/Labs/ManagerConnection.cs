@@ -13,7 +13,9 @@ internal sealed class ManagerConnection(string socket, string host) : IDisposabl
 
     public string Host => host;
 
-    private Control.ControlClient Control => new(_channel);
+    public Control.ControlClient Control => new(_channel);
+
+    public Api.V1.Clones.ClonesClient Clones => new(_channel);
 
     /// <summary>Creates a service without replicas. Whoever tries again takes the same request id.</summary>
     /// <exception cref="RpcException">It was refused, or nobody knows.</exception>

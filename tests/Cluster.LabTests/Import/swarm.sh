@@ -23,6 +23,7 @@ kill_at() {
 
 # The source's objects and specs, which an import that is undone must leave as they were.
 swarm_state() {
+    # shellcheck disable=SC2016 # expanded on the host
     on a 'for kind in service network secret config; do docker $kind ls --quiet | sort; done
         docker service inspect --format "{{json .Spec}}" shop_db shop_web'
     on b 'docker volume ls --quiet'

@@ -21,6 +21,9 @@ internal sealed record OldService(
     IReadOnlyList<VolumeMount> AnonymousVolumes
 )
 {
+    private const string PortsField = "Ports";
+    private const string ReplicasField = "Replicas";
+
     /// <summary>A global service cannot be scaled, so it gets a constraint that no node meets.</summary>
     private const string Nowhere = "node.id==stopped-by-cluster-import";
 
@@ -69,14 +72,14 @@ internal sealed record OldService(
     public void Stop(JsonObject spec)
     {
         // Swarm keeps the ports of a service without tasks, and the cluster may need them on the same machines.
-        spec["EndpointSpec"]?.AsObject().Remove("Ports");
+        spec["EndpointSpec"]?.AsObject().Remove(PortsField);
         if (Replicas is null)
         {
             SetConstraints(spec, ConstraintsOf(spec).Union([Nowhere]));
         }
         else
         {
-            spec["Mode"]!["Replicated"]!["Replicas"] = 0;
+            spec["Mode"]!["Replicated"]![ReplicasField] = 0;
         }
     }
 
@@ -89,7 +92,7 @@ internal sealed record OldService(
         if (Ports.Count > 0 && spec.ObjectsAt("EndpointSpec.Ports").Length == 0)
         {
             spec["EndpointSpec"] ??= new JsonObject();
-            spec["EndpointSpec"]!["Ports"] = Ports.DeepClone();
+            spec["EndpointSpec"]![PortsField] = Ports.DeepClone();
         }
 
         if (ConstraintsOf(spec).Contains(Nowhere))
@@ -99,7 +102,7 @@ internal sealed record OldService(
         }
         else if (spec.TextAt("Mode.Replicated.Replicas") == "0")
         {
-            spec["Mode"]!["Replicated"]!["Replicas"] = Replicas;
+            spec["Mode"]!["Replicated"]![ReplicasField] = Replicas;
             IEnumerable<string> avoided = DataNodes.Count > 0 ? nodeIds.Except(DataNodes) : [];
             SetConstraints(spec, ConstraintsOf(spec).Union(avoided.Select(static node => PinPrefix + node)));
             MountAnonymousVolumes(spec);

@@ -57,8 +57,18 @@ internal sealed record DrillSelection(
                     !BackupLabels.IsBackup(one.Spec) && BackupLabels.DrillOf(one.Spec) is null
                 )
                 .Where(one => stacks.Count == 0 || stacks.Contains(StackOf(one)))
-                .OrderBy(static one => one.Spec.Name, StringComparer.Ordinal),
+                .OrderBy(static one => one.Spec.Name, StringComparer.Ordinal)
+                .Select(WithRunningSpec),
         ];
+
+    /// <summary>While a migration holds a new version back, a restore starts the previous one.</summary>
+    private static ServiceRecord WithRunningSpec(ServiceRecord service) =>
+        service is { Gate.Previous.IsNone: false, PreviousSpec: { } running }
+            ? service with
+            {
+                Spec = running,
+            }
+            : service;
 
     private static string StackOf(ServiceRecord service) =>
         service.Spec.Labels.Get(StackRecord.Label) ?? service.Spec.Name;

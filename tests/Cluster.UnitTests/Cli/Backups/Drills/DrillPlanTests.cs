@@ -35,6 +35,22 @@ public sealed class DrillPlanTests
         Assert.Equal("thumbnails", alone.Neighbors);
     }
 
+    [Fact]
+    public void Takes_the_previous_version_of_a_service_that_a_migration_holds_back()
+    {
+        ServiceId id = _old.AddService("web", null, 1);
+        ServiceRecord running = _old.Scene.State.GetService(id)!;
+        ServiceRecord held = running with
+        {
+            Spec = running.Spec with { Container = running.Spec.Container with { Image = "web:next" } },
+            PreviousSpec = running.Spec,
+            Gate = new() { Previous = running.Template },
+        };
+        _old.Scene.Change(transaction => transaction.Put(held));
+
+        Assert.Equal(running.Spec, Select(DrillSettings.Default).Groups.Single().Services.Single().Spec);
+    }
+
     [Theory]
     [InlineData("db", "--service db is ambiguous: name one of blog_db, shop_db")]
     [InlineData("web", "--service web: no such service; the drill has blog_db, shop_db")]

@@ -21,7 +21,7 @@ internal sealed class SavedState
     private readonly List<ServiceRecord> _services = [];
     private readonly List<VolumeClaim> _claims = [];
     private readonly List<Revision> _revisions = [];
-    private readonly List<StackRecord> _clones = [];
+    private readonly List<StackRecord> _stacks = [];
     private readonly Dictionary<ServiceId, int> _running = [];
     private readonly List<NetworkRecord> _networks = [];
     private readonly List<SecretRecord> _files = [];
@@ -57,7 +57,7 @@ internal sealed class SavedState
         }
 
         _cluster = cluster ?? throw BackupCheck.Damaged(name, "it contains no cluster");
-        _clones.ForEach(LeaveOut);
+        _stacks.FindAll(static stack => stack.CloneInfo is not null).ForEach(LeaveOut);
     }
 
     public ReadOnlyMemory<byte> Content { get; }
@@ -74,6 +74,8 @@ internal sealed class SavedState
     public IReadOnlyList<ServiceRecord> Services => _services;
 
     public IReadOnlyList<VolumeClaim> Claims => _claims;
+
+    public IReadOnlyList<StackRecord> Stacks => _stacks;
 
     public IReadOnlyList<NetworkRecord> Networks => _networks;
 
@@ -163,8 +165,8 @@ internal sealed class SavedState
                 }
 
                 break;
-            case Row.RowOneofCase.Stack when row.Stack.CloneInfo is not null:
-                _clones.Add(row.Stack.ToModel());
+            case Row.RowOneofCase.Stack:
+                _stacks.Add(row.Stack.ToModel());
                 break;
             case Row.RowOneofCase.Revision:
                 _revisions.Add((Revision)RowCodec.ToModel(row));

@@ -33,7 +33,8 @@ internal sealed class BackupRun(
         IReadOnlyList<SavedImage> images = await SaveImagesAsync(before, ct);
         SavedVolume[] saved = await SaveVolumesAsync(ct);
         BackupCatalog after = await repository.ListAsync(ct);
-        SavedVolume[] volumes = [.. saved.Select(volume => Confirm(volume, after))];
+        RolledBackStacks rolledBack = new(state, await SavedState.ReadAsync(daemon, ct));
+        SavedVolume[] volumes = [.. saved.Select(volume => Confirm(volume, after, rolledBack))];
 
         BackupRecord record = new(BackupRecord.CurrentFormat, volumes, images, [.. _errors]);
         await repository.WriteAsync(
@@ -150,11 +151,19 @@ internal sealed class BackupRun(
     }
 
     /// <summary>Only a snapshot that this manager sees, and that has the expected data, counts.</summary>
-    private SavedVolume Confirm(SavedVolume volume, BackupCatalog catalog)
+    private SavedVolume Confirm(SavedVolume volume, BackupCatalog catalog, RolledBackStacks rolledBack)
     {
         if (volume.Snapshot.Length == 0)
         {
             return volume;
+        }
+
+        if (rolledBack.FindUserOf(volume) is { } stack)
+        {
+            return Fail(
+                volume,
+                $"stack {stack} was being rolled back with its data: back up again when that has ended"
+            );
         }
 
         VolumeBackup? snapshot = catalog.Snapshots.FirstOrDefault(one =>

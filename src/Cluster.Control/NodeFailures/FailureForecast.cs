@@ -38,7 +38,10 @@ public sealed record ServiceForecast(ServiceRecord Service, ServiceEffect Effect
     /// <summary>Whether the order in which volumes fail over matters. This is then the worst result found.</summary>
     public bool DependsOnTiming { get; init; }
 
-    public bool IsOutage => Effect == ServiceEffect.Stops;
+    /// <summary>A clone is listed, but its loss is no outage.</summary>
+    public bool IsOfClone { get; init; }
+
+    public bool IsOutage => !IsOfClone && Effect == ServiceEffect.Stops;
 }
 
 /// <summary>The worst comes first. The names are part of the API.</summary>
@@ -79,7 +82,12 @@ public sealed record VolumeForecast(string Name, string Node, VolumeEffect Effec
     /// <inheritdoc cref="ServiceForecast.DependsOnTiming"/>
     public bool DependsOnTiming { get; init; }
 
-    public bool IsOutage => Effect is VolumeEffect.Unavailable or VolumeEffect.Fenced;
+    /// <inheritdoc cref="ServiceForecast.IsOfClone"/>
+    public bool IsOfClone { get; init; }
+
+    public bool IsUnusable => Effect is VolumeEffect.Unavailable or VolumeEffect.Fenced;
+
+    public bool IsOutage => !IsOfClone && IsUnusable;
 }
 
 /// <summary>The worst comes first. The names are part of the API.</summary>

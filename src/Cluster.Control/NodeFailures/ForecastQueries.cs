@@ -18,6 +18,9 @@ internal static class ForecastQueries
     public static TaskRecord[] PlacedTasks(this StoreView view, ServiceRecord service) =>
         [.. view.TasksOfService(service.Id).Where(task => task.IsCurrent() && task.IsLive() && view.IsUp(task.NodeId))];
 
+    public static bool IsOfClone(this StoreView view, ServiceRecord service) =>
+        Clones.CloneGuard.CloneOf(view, service.Spec.Labels) is not null;
+
     public static bool IsRunning(this TaskRecord task) => task.Status.State == TaskState.Running;
 
     /// <summary>Whether a schedule or a request starts the service when it has no tasks.</summary>

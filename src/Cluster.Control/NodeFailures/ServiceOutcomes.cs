@@ -15,7 +15,12 @@ internal sealed class ServiceOutcomes(
     private const int MaxSentences = 5;
     private const string NoQuorum = "without quorum, no task is started or rescheduled";
 
-    public IEnumerable<ServiceForecast> Find() => before.LastingServices().Select(Compare).OfType<ServiceForecast>();
+    public IEnumerable<ServiceForecast> Find() =>
+        before
+            .LastingServices()
+            .Select(Compare)
+            .OfType<ServiceForecast>()
+            .Select(one => one with { IsOfClone = before.IsOfClone(one.Service) });
 
     /// <summary>Returns null if the service is not affected.</summary>
     private ServiceForecast? Compare(ServiceRecord service)
@@ -91,7 +96,7 @@ internal sealed class ServiceOutcomes(
             return NoQuorum;
         }
 
-        if (volumes.FirstOrDefault(one => one.IsOutage && one.Services.Contains(service.Id)) is { } volume)
+        if (volumes.FirstOrDefault(one => one.IsUnusable && one.Services.Contains(service.Id)) is { } volume)
         {
             return $"it is idle, and cannot start without volume {volume.Name}";
         }

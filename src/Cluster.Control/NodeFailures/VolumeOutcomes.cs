@@ -13,12 +13,14 @@ internal sealed class VolumeOutcomes(LeaderView leader, StoreView after, bool ha
         IEnumerable<NodeId> primaries = _before.Volumes.Where(IsAffected).Select(static volume => volume.NodeId);
         foreach (VolumeGroup group in lost.Union(primaries).Order().SelectMany(id => VolumeGroup.OfNode(_before, id)))
         {
+            ServiceRecord[] users = [.. group.Services(_before)];
             foreach (string name in group.Names)
             {
                 VolumeRecord? record = _before.FindVolume(group.Home, name);
                 VolumeForecast volume = new(name, VolumeTexts.NameOf(_before, group.Home), VolumeEffect.Unavailable)
                 {
-                    Services = [.. group.Services(_before).Select(static service => service.Id)],
+                    Services = [.. users.Select(static service => service.Id)],
+                    IsOfClone = users.Length > 0 && users.All(_before.IsOfClone),
                     Interval = record is { HasCopies: true } ? record.Policy.Every : TimeSpan.Zero,
                 };
                 if (lost.Contains(group.Home))

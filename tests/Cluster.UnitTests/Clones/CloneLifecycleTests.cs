@@ -2,6 +2,7 @@ using Cluster.Api.Codec;
 using Cluster.Cli.Backups.Catalog;
 using Cluster.Control.Api;
 using Cluster.Control.Clones;
+using Cluster.Control.NodeFailures;
 using Cluster.Control.Problems;
 using Cluster.Model;
 using Cluster.Model.Clones;
@@ -165,6 +166,23 @@ public sealed class CloneLifecycleTests
             ["prod"],
             pass.Problems.Select(static problem => problem.Stack).Where(static stack => stack.Length > 0).Distinct()
         );
+    }
+
+    [Fact]
+    public void Its_loss_is_no_outage()
+    {
+        CloneScene scene = new(Web);
+        ControlScene control = scene.Control;
+        scene.CreateAndStart(Plain with { Content = new(Changed: Read(Database("replicas: 1", "prod_data"), "try")) });
+        control.AgentsObey();
+        NodeRecord node = control.State.GetNode(control.CurrentOf(scene["try_db"].Id)[0].NodeId)!;
+        LeaderView leader = LeaderView.Capture(control.State, control.Now, [new(1, true, true)], new());
+
+        FailureForecast forecast = FailureForecaster.Without(leader, [node], CancellationToken.None);
+
+        Assert.Equal(ServiceEffect.Stops, forecast.Services[0].Effect);
+        Assert.Equal(VolumeEffect.Unavailable, Assert.Single(forecast.Volumes).Effect);
+        Assert.False(forecast.IsOutage);
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using Cluster.Api.V1;
 using Cluster.Cli.Stacks;
+using Cluster.Cli.Volumes;
 using Cluster.Model.Clones;
 using Grpc.Core;
 
@@ -73,6 +74,18 @@ internal static class CloneRemoval
         Model.Objects.NodeRecord? down = (await daemon.ListNodesAsync(ct))
             .Select(static node => node.ToModel())
             .FirstOrDefault(node => node.Status.State == Model.States.NodeState.Down && names.MayHaveVolumesOn(node));
-        return down is null ? null : $"node {down.Name}, which has volumes of it, is back or is removed";
+        if (down is not null)
+        {
+            return $"node {down.Name}, which has volumes of it, is back or is removed";
+        }
+
+        IEnumerable<string> outsiders =
+            from node in await VolumeNode.ListAsync(daemon, new ListNodeVolumesRequest(), ct)
+            from volume in node.Found.Volumes
+            where names.IsOwnVolume(volume.Name, volume.Labels)
+            from service in node.Found.Services.GetValueOrDefault(volume.Name, "").Split(',')
+            where service.Length > 0 && !names.IsOwn(service)
+            select $"service {service} no longer uses its volume {volume.Name}";
+        return outsiders.FirstOrDefault();
     }
 }

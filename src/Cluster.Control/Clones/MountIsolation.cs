@@ -82,7 +82,8 @@ internal sealed partial class MountIsolation(IsolationContext clone, ServiceSpec
         bool isAllowed = clone.Info.Allowances.Binds.Contains(mount.Source);
         if (!isAllowed && FindRisk(mount) is { } risk)
         {
-            return LeaveOut(mount, $"{risk} ('stack clone --allow-bind' keeps it, read-only)");
+            string advice = clone.Info.IsFromBackup ? "" : " ('stack clone --allow-bind' keeps it, read-only)";
+            return LeaveOut(mount, risk + advice);
         }
 
         if (!mount.ReadOnly)

@@ -31,7 +31,7 @@ public sealed class CloneTests(TwoMachinesFixture fixture, ITestOutputHelper out
             await PlansAsync();
             await MigratesTheCopyAsync();
             await ServesButCannotCallOutAsync();
-            await RunAsync("stack rm try");
+            await RemovalNamesAnOutsideUserAsync();
             Assert.Equal(["prod_data", "shared-uploads"], await VolumesAsync());
             await ExpiresWhileADaemonIsDownAsync();
 
@@ -111,6 +111,17 @@ public sealed class CloneTests(TwoMachinesFixture fixture, ITestOutputHelper out
         Assert.Equal("ready", await RunAsync($"exec prod_web.1 {fetch}"));
         CommandResult blocked = await _lab.ClusterAsync($"exec try_web.1 {fetch}".Split(' '), _ct);
         Assert.Contains("No route to host", blocked.Errors, StringComparison.Ordinal);
+    }
+
+    private async Task RemovalNamesAnOutsideUserAsync()
+    {
+        await RunAsync(
+            "service create --name outsider --no-resolve-image --mount src=try__shared-uploads,dst=/u lab/web:1"
+        );
+        CommandResult removed = (await _lab.ClusterAsync(["stack", "rm", "try"], _ct)).OrThrow();
+        Assert.Contains("when service outsider no longer uses", removed.Errors, StringComparison.Ordinal);
+        await RunAsync("service rm --wait outsider");
+        await ListsAsync(static stacks => !stacks.Contains("try", StringComparison.Ordinal));
     }
 
     /// <summary>The leader is restarted during the removal too.</summary>

@@ -96,7 +96,7 @@ internal sealed class CommandRunner(
         ResolvedUser user = UserLookup.ReadFrom(root).Resolve(plan.User, groups);
         return command with
         {
-            User = new OciUser(user.Uid, user.Gid, user.AdditionalGids),
+            User = OciUser.Of(user),
             Capabilities = OciCapabilities.Of(user.Uid, first.Capabilities.Bounding),
         };
     }

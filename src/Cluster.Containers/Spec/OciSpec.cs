@@ -53,7 +53,11 @@ internal sealed record OciProcess
     public byte[] ToJson() => JsonSerializer.SerializeToUtf8Bytes(this, OciSpecContext.Default.OciProcess);
 }
 
-internal sealed record OciUser(uint Uid, uint Gid, IReadOnlyList<uint> AdditionalGids);
+internal sealed record OciUser(uint Uid, uint Gid, IReadOnlyList<uint> AdditionalGids)
+{
+    /// <summary>As in Docker, the primary group is a supplementary one too, so that a setgid program cannot drop it.</summary>
+    public static OciUser Of(ResolvedUser user) => new(user.Uid, user.Gid, [.. user.AdditionalGids.Prepend(user.Gid).Distinct()]);
+}
 
 internal sealed record OciCapabilities(
     IReadOnlyList<string> Bounding, IReadOnlyList<string>? Effective, IReadOnlyList<string>? Permitted)

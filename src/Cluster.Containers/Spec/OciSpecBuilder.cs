@@ -97,7 +97,7 @@ internal static class OciSpecBuilder
         return new OciProcess
         {
             Terminal = container.Tty,
-            User = new OciUser(input.User.Uid, input.User.Gid, input.User.AdditionalGids),
+            User = OciUser.Of(input.User),
             Args = arguments,
             NoNewPrivileges = container.Privileges.NoNewPrivileges,
             ApparmorProfile = input.AppArmorProfile,

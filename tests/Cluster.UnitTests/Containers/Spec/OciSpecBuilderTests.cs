@@ -67,7 +67,7 @@ public sealed class OciSpecBuilderTests
         OciProcess process = OciSpecBuilder.Build(input).Process;
         Assert.Null(process.Capabilities.Effective);
         Assert.Equal(ContainerCapabilities.Default.Count, process.Capabilities.Bounding.Count);
-        Assert.Equal([7u], process.User.AdditionalGids);
+        Assert.Equal([1000u, 7u], process.User.AdditionalGids);
     }
 
     [Fact]

@@ -17,7 +17,7 @@ internal static class ManagerProbe
         managers.Select(RpcAddress.Parse).FirstOrDefault(IsReachable)
         ?? throw new CliException(
             $"no manager of the context responds ({string.Join(", ", managers)}): "
-                + "is the network up, and port 2377/tcp open?"
+                + "is the network up, and their TCP port open?"
         );
 
     private static bool IsReachable(RpcAddress manager) =>

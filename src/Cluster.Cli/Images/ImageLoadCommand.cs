@@ -31,7 +31,8 @@ internal sealed class ImageLoadCommand : CliCommand
     }
 
     /// <summary>Returns the references of the loaded images.</summary>
-    public static Task<IEnumerable<string>> LoadAsync(CliContext context, DaemonConnection daemon, Stream archive, bool isQuiet, CancellationToken ct) =>
+    public static Task<IEnumerable<string>> LoadAsync(
+        CliContext context, DaemonConnection daemon, Stream archive, bool isQuiet, CancellationToken ct) =>
         daemon.IsRemote
             ? ManagerFailover.RunAsync(context, daemon, () => LoadOnManagerAsync(context, daemon, archive, isQuiet, ct), archive.CanSeek, ct)
             : LoadHereAsync(daemon, archive, ct);

@@ -102,6 +102,26 @@ internal sealed class Importer(ImportSession session)
             throw new CliException($"{record.Name}: {obstacle}");
         }
 
+        // A restore of an older backup loses a stack. So does 'stack rm', so only a stack that is named starts again.
+        string[] missing =
+        [
+            .. record.Deployments.Select(static one => one.ToSpec()).Where(target.Lacks).Select(static one => one.Name),
+        ];
+        if (record.Phase == ImportPhase.Imported && missing.Any(Options.Selects))
+        {
+            if (missing.Except(Options.Stacks).Any())
+            {
+                string names = string.Join(' ', missing);
+                await session.PrintAsync(
+                    $"{names}: imported earlier, but runs on neither side",
+                    $"'cluster import {Options.Source} {names}' starts it on the cluster's volumes"
+                );
+                return;
+            }
+
+            record = record with { Phase = ImportPhase.Starting };
+        }
+
         if (record.Phase == ImportPhase.Imported)
         {
             IEnumerable<string> removed = record.Services.Where(service => !target.HasService(service));

@@ -11,7 +11,10 @@ namespace Cluster.Control.Import;
 internal static class ImportedMounts
 {
     public static StackSpec Keep(StoreView view, StackSpec stack) =>
-        stack with { Services = [.. stack.Services.Select(service => Keep(view, stack.Name, service))] };
+        stack with
+        {
+            Services = [.. stack.Services.Select(service => Keep(view, stack.Name, service))],
+        };
 
     private static ServiceSpec Keep(StoreView view, string stack, ServiceSpec service)
     {

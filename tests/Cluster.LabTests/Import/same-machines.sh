@@ -86,10 +86,13 @@ soon prints 0 on a 'docker service inspect --format "{{.Spec.Mode.Replicated.Rep
 kill_files
 wait $importing
 soon prints newer read_note
+[[ $(cluster service inspect files) == *files_files* ]] || fail "the second import has given the volume another name"
 
 step "importing a Compose project"
 on a 'docker swarm leave --force' >/dev/null
 on a 'cd /srv/shop && cat >db_password.txt && docker-compose --file compose.yml --project-name store up --detach' <<<"$secret"
 soon get a /rows
+[[ $(cluster import ssh://root@a store --dry-run) == *'store_agent gets the constraint node.hostname in a'* ]] ||
+    fail "a service on the host's network may leave its machine"
 import_and_undo a store
 step "done"

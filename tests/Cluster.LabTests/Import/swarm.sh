@@ -84,6 +84,14 @@ tasks=$(cluster stack ps shop --quiet)
 [[ $("${import[@]}" --yes) == *'shop: already imported'* ]] || fail "the import does not know that it has finished"
 [[ $(cluster stack ps shop --quiet) == "$tasks" ]] || fail "it has replaced tasks"
 
+step "a stack that the cluster has lost starts again on its newer data"
+cluster stack rm shop
+soon cluster secret rm db_password
+cluster node update --label-rm db d
+"${import[@]}" --yes
+takes_writes c
+has_all_rows c
+
 step "an old service that runs again is noticed"
 on a 'docker service scale --detach shop_db=1' >/dev/null
 soon on b 'docker ps --quiet | grep -q .'

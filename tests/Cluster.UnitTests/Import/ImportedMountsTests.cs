@@ -43,6 +43,9 @@ public sealed class ImportedMountsTests
     private string Deploy(StackSpec stack)
     {
         _scene.Do(transaction => StackCommands.Deploy(transaction, stack, prune: false, _scene.Ids));
-        return string.Join(' ', _scene.State.FindServiceByName("shop_db")!.Spec.Container.Mounts.Select(one => one.Source));
+        return string.Join(
+            ' ',
+            _scene.State.FindServiceByName("shop_db")!.Spec.Container.Mounts.Select(one => one.Source)
+        );
     }
 }

@@ -42,6 +42,13 @@ internal sealed class PlacementPlan(
             pinned = withVolumes;
         }
 
+        // Clients reach a container on the network of a Compose host only through that machine's successor.
+        if (pinned.Length == 0 && service.Network == NetworkMode.Host)
+        {
+            IEnumerable<SourceContainer> ofCompose = source.ContainersOf(service.Name).Where(static one => !one.IsTask);
+            pinned = [.. ofCompose.Select(container => nodes.Successors[container.Node.Id]).Distinct()];
+        }
+
         if (pinned.Length > 0)
         {
             constraints =

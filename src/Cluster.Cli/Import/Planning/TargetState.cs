@@ -39,6 +39,10 @@ internal sealed record TargetState(string Id, IReadOnlyList<NodeRecord> Nodes)
 
     public bool HasService(string name) => Services.Any(service => service.Name == name);
 
+    /// <summary>Whether the stack has services, and none of them exists.</summary>
+    public bool Lacks(StackSpec stack) =>
+        !stack.Services.IsEmpty && !stack.Services.Any(service => HasService(service.Name));
+
     public NetworkSpec? Find(NetworkSpec network) => Networks.FirstOrDefault(other => other.Name == network.Name);
 
     public SecretRecord? Find(SecretSpec file) =>
@@ -49,6 +53,8 @@ internal sealed record TargetState(string Id, IReadOnlyList<NodeRecord> Nodes)
 
     public Api.V1.NodeVolumes? NodeOf(ImportedVolume copy) =>
         Volumes.FirstOrDefault(node => node.NodeName == copy.Node);
+
+    public bool HasFrom(string sourceId, SecretSpec file) => Find(file)?.Labels.Get(ImportSource.Label) == sourceId;
 
     public bool IsUsed(SecretRecord file) =>
         Services

@@ -153,8 +153,12 @@ internal sealed class VolumePlan(
             bool exists = node.Claimed.Contains(name) || node.Volumes.Any(volume => volume.Name == name);
             if (exists && !_copies.Exists(copy => copy.Name == name && copy.Node == node.NodeName))
             {
+                string advice =
+                    node.Error.Length == 0
+                        ? "remove it"
+                        : $"start that node and remove it, or run 'cluster node rm --force {node.NodeName}'";
                 findings.Obstacles.Add(
-                    $"volume {name} already exists on {node.NodeName}, and could be mounted instead: remove it"
+                    $"volume {name} already exists on {node.NodeName}, and could be mounted instead: {advice}"
                 );
             }
         }

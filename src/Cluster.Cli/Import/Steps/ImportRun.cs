@@ -26,6 +26,7 @@ internal sealed class ImportRun(ImportSession session, ImportRecord record)
         WithAdviceAsync(async () =>
         {
             (SourceState source, TargetState target) = await ReadUnchangedAsync(ct);
+            await RecreateObjectsAsync(source, target, ct);
             if (_record.Phase == ImportPhase.Stopping)
             {
                 VolumeTransfer volumes = new(session, _record.Volumes);
@@ -73,6 +74,45 @@ internal sealed class ImportRun(ImportSession session, ImportRecord record)
         {
             await NewServices.DeployAsync(session.Daemon, deployment.ToSpec(), isDryRun: true, ct);
         }
+    }
+
+    /// <summary>The cluster may have been restored from a backup that is older than the preparation.</summary>
+    private async Task RecreateObjectsAsync(SourceState source, TargetState target, CancellationToken ct)
+    {
+        TranslatedStack[] unstarted =
+        [
+            .. (await new SourceReader(session.Hosts).TranslateAsync(source, ct))
+                .Where(stack => _record.Stacks.Contains(stack.Spec.Name) && target.Lacks(stack.Spec))
+                .Select(stack =>
+                    stack with
+                    {
+                        Files = [.. stack.Files.Where(file => !target.HasFrom(source.Id, file.Spec))],
+                    }
+                ),
+        ];
+        if (unstarted.Length == 0)
+        {
+            return;
+        }
+
+        NodeMap nodes = new(source, target, [], session.Options.Successors, _record.Successors);
+        ImportPlan plan = new(unstarted, source, target, nodes, session.Options.AcceptedBinds);
+        ObjectTransfer objects = new(
+            session.Daemon,
+            plan,
+            target,
+            new SourceSecrets(session.Hosts, source, session.Polling)
+        );
+
+        // While a successor is unavailable, its labels must not go to a substitute.
+        if (!nodes.Successors.Except(_record.Successors).Any())
+        {
+            await objects.LabelNodesAsync(ct);
+        }
+
+        await objects.CreateNetworksAsync(ct);
+        await objects.CreateFilesAsync(SecretKind.Config, ct);
+        await objects.CreateFilesAsync(SecretKind.Secret, ct);
     }
 
     private async Task CopyLiveAsync(VolumeTransfer volumes, CancellationToken ct)

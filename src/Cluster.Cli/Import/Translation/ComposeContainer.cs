@@ -43,6 +43,13 @@ internal static class ComposeContainer
             config.Remove("Hostname");
         }
 
+        if (config.IsSet("Domainname"))
+        {
+            remarks.Note(
+                $"its host name becomes {config.TextAt("Hostname")}.{config.TextAt("Domainname")}, without a separate domain name"
+            );
+        }
+
         remarks.Drop(config, "MacAddress");
         config["HostConfig"] = HostConfigOf(container, remarks);
         JsonFields json = new(config);

@@ -16,10 +16,13 @@ internal sealed class SwarmMounts(ServiceSpec service, DockerObjects docker, Rem
 
     public ValueList<Mount> Translate(VolumeTranslator volumes)
     {
-        List<Mount> mounts = [.. service.Container.Mounts.Select(mount => Translate(mount, volumes))];
         JsonObject[] running = [.. _containers.Where(static container => container.IsSet("State.Running"))];
         bool hasOneTask = running.Length == 1 && service is { Mode: ServiceMode.Replicated, Replicas: 1 };
-        foreach (Mount mount in AnonymousMounts(running))
+        ValueList<Mount> given = hasOneTask
+            ? [.. service.Container.Mounts.Select(AsBeforeUndo)]
+            : service.Container.Mounts;
+        List<Mount> mounts = [.. given.Select(mount => Translate(mount, volumes))];
+        foreach (Mount mount in AnonymousMounts(running, given))
         {
             if (hasOneTask)
             {
@@ -42,6 +45,20 @@ internal sealed class SwarmMounts(ServiceSpec service, DockerObjects docker, Rem
         }
 
         return [.. mounts];
+    }
+
+    /// <summary>An undo mounts an anonymous volume by its id. The next import gives it the same name as the first.</summary>
+    private Mount AsBeforeUndo(Mount mount)
+    {
+        if (mount is not { Type: MountType.Volume, Storage: null } || !VolumeTranslator.IsAnonymous(mount.Source))
+        {
+            return mount;
+        }
+
+        int users = docker
+            .Services.SelectMany(static one => one.ObjectsAt("Spec.TaskTemplate.ContainerSpec.Mounts"))
+            .Count(other => other.TextAt("Source") == mount.Source);
+        return users == 1 ? mount with { Source = "" } : mount;
     }
 
     private Mount Translate(Mount mount, VolumeTranslator volumes)
@@ -93,17 +110,17 @@ internal sealed class SwarmMounts(ServiceSpec service, DockerObjects docker, Rem
     }
 
     /// <summary>Only containers show the volumes that an image declares.</summary>
-    private IEnumerable<Mount> AnonymousMounts(JsonObject[] running) =>
+    private static IEnumerable<Mount> AnonymousMounts(JsonObject[] running, ValueList<Mount> given) =>
         running
             .SelectMany(static container => container.Objects("Mounts"))
             .Where(static mount => VolumeTranslator.IsAnonymous(mount.TextAt("Name")))
             .Select(static mount => mount.TextAt("Destination"))
             .Order(StringComparer.Ordinal)
-            .Select(MountAt)
+            .Select(path => MountAt(path, given))
             .Where(static mount => mount is { Type: MountType.Volume, Source: "", Storage: null });
 
-    private Mount MountAt(string path) =>
-        service.Container.Mounts.FirstOrDefault(mount => VolumeTranslator.IsSamePath(mount.Target, path))
+    private static Mount MountAt(string path, ValueList<Mount> given) =>
+        given.FirstOrDefault(mount => VolumeTranslator.IsSamePath(mount.Target, path))
         ?? new Mount { Type = MountType.Volume, Target = path };
 
     private static bool Uses(Mount mount, string field) =>

@@ -18,5 +18,10 @@ services:
       - ./schema.sql:/docker-entrypoint-initdb.d/schema.sql:ro
     healthcheck: {test: pg_isready -U postgres, interval: 1s, start_period: 10m, retries: 100}
     stop_grace_period: 2m
+  agent:
+    image: python:3
+    command: sleep 100000
+    stop_signal: SIGKILL
+    network_mode: host
 secrets:
   db_password: {file: db_password.txt}

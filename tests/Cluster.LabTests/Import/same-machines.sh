@@ -71,6 +71,7 @@ step "a resume copies what an old service wrote after it was started again"
 # The task ignores this signal, so the import cannot get past the stop.
 on a 'docker service update --detach --stop-signal CONT --stop-grace-period 1h --env-add STUBBORN=1 files' >/dev/null
 soon in_files "test \$STUBBORN" &>/dev/null
+soon cluster import ssh://root@a files --dry-run >/dev/null # Swarm's update is an obstacle until it has ended
 cluster import ssh://root@a files --yes >interrupted 2>&1 &
 importing=$!
 soon prints 0 on a 'docker service inspect --format "{{.Spec.Mode.Replicated.Replicas}}" files'

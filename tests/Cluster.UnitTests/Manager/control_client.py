@@ -78,6 +78,11 @@ def networks_files_and_stacks(c, control):
     assert [r.number for r in c.call(control + "ListRevisions", object_id=stack.id).revisions] == [1, 2]
     changes = c.call(control + "RollbackStack", request_id=request_id(43), stack_id=stack.id).changes
     assert [change.name for change in changes] == ["app_web"], changes
+    try:
+        c.call(control + "RollbackStackData", stack_id=stack.id, step=1, owner=request_id(1))
+        raise AssertionError("a stack without snapshots can be rolled back with its data")
+    except grpc.RpcError as error:
+        assert "no revision has data" in error.details(), error
     c.call(control + "RemoveStack", request_id=request_id(18), stack_id=stack.id)
 
 

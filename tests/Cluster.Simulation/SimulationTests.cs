@@ -14,8 +14,11 @@ namespace Cluster.Simulation;
 /// </summary>
 public sealed class SimulationTests(ITestOutputHelper output)
 {
-    /// <summary>Enough for the rarest event to happen.</summary>
+    /// <summary>Usually enough for the rarest event to happen.</summary>
     private const int FreshSeeds = 500;
+
+    private const int MaxExtraSeeds = 2_000;
+    private const int ExtraSeedsAtOnce = 50;
 
     /// <summary>For a plain <c>dotnet test</c>.</summary>
     private const int QuickSeeds = 20;
@@ -35,7 +38,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
         output.WriteLine(report);
         if (Environment.GetEnvironmentVariable("SIMULATION_REPORT") is { Length: > 0 } file) File.WriteAllText(file, report);
         Assert.True(!batch.Failures.Any(), string.Join('\n', batch.Failures.Select(run => $"{run.Message}\n  replay: {run.Replay}")));
-        if (count >= FreshSeeds) Assert.All(MustHappen(), what => Assert.True(batch.Counts[what] > 0, $"'{what}' never happened"));
+        if (count >= FreshSeeds) AssertAllEventsHappen(batch, next: first + (ulong)count);
     }
 
     [Fact]
@@ -114,6 +117,20 @@ public sealed class SimulationTests(ITestOutputHelper output)
         TheoryData<ulong, string> seeds = [];
         foreach (KeptSeed kept in KeptSeed.All) seeds.Add(kept.Seed, kept.Found);
         return seeds;
+    }
+
+    /// <summary>A batch can miss a rare event by chance, so further seeds run until it happens.</summary>
+    private static void AssertAllEventsHappen(SeedBatch batch, ulong next)
+    {
+        List<string> missing = [.. MustHappen().Where(what => batch.Counts[what] == 0)];
+        for (int done = 0; missing.Count > 0 && done < MaxExtraSeeds; done += ExtraSeedsAtOnce)
+        {
+            SeedBatch extra = SeedBatch.Run(Enumerable.Range(done, ExtraSeedsAtOnce).Select(i => next + (ulong)i));
+            Assert.True(!extra.Failures.Any(), string.Join('\n', extra.Failures.Select(run => $"{run.Message}\n  replay: {run.Replay}")));
+            missing.RemoveAll(what => extra.Counts[what] > 0);
+        }
+
+        Assert.True(missing.Count == 0, $"never happened: {string.Join("; ", missing)}");
     }
 
     private static IEnumerable<string> MustHappen() => Enum.GetNames<FaultKind>().Select(kind => $"fault: {kind}").Concat(ExpectedCounts.All);

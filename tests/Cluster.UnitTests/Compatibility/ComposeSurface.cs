@@ -36,6 +36,13 @@ internal static class ComposeSurface
         "a.test,redirect=https://b.test,redirect-from=^http://a,permanent", "a.test,request-header=A:b,response-header=C:d",
         "a.test,timeout=5m,max-body=10m", "a.test,allow=10.0.0.0/8,deny=10.1.0.0/16", "a.test,cert=chain,key=key",
         "a.test,auth=user:$$2y$$05$$" + new string('e', 53),
+        "a.test,cert-domain=*.a.test", "a.test,cache", "a.test,cache=1m", "a.test,compress",
+        "a.test,compress=gzip,compress-min=1k,compress-type=text/*", "a.test,compress,compress-except=text/csv",
+        "a.test,forward-auth=http://auth/,forward-auth-header=A,forward-auth-header-regex=^B,forward-auth-cookie=c",
+        "a.test,forward-auth=http://auth/,forward-auth-send=A,forward-auth-keep-method",
+        "a.test,rate-limit=20/m,rate-limit-burst=40,rate-limit-by=host", "a.test,max-requests=10,max-requests-by=client",
+        "a.test,error-page=502-504:http://pages/", "a.test,maintenance,maintenance-allow=10.0.0.0/8",
+        "a.test,cors=https://b.test,cors-method=PUT,cors-header=A,cors-expose=B,cors-credentials,cors-max-age=10m",
     ];
 
     private static readonly Dictionary<string, string> VolumeKeys = new(StringComparer.Ordinal)
@@ -54,6 +61,10 @@ internal static class ComposeSurface
         surface.Add("Compose files", Keys.Where(static key => IsRead(key.Value)).Select(static key => key.Key));
         surface.Add("Compose routes", Routes.Where(static route => IsRead($"x-cluster-routes: ['{route}']")));
         surface.Add("Compose volumes", VolumeKeys.Where(static key => IsVolumeRead(key.Value)).Select(static key => key.Key));
+        if (IsRead("secrets: [{source: key, x-cluster-env: KEY}]", "\nsecrets: {key: {external: true}}"))
+            surface.Add("Compose files", "services.*.secrets[].x-cluster-env");
+        if (IsRead("secrets: [key]", "\nsecrets: {key: {file: key.age, x-cluster-encrypted: true}}"))
+            surface.Add("Compose files", "secrets.*.x-cluster-encrypted");
     }
 
     private static string Csi(string keys) => $"driver: csi.test, x-cluster-spec: {{{keys}}}";
@@ -62,7 +73,9 @@ internal static class ComposeSurface
 
     private static bool IsRead(string keys, string topLevel = "")
     {
-        ComposeResult result = new ComposeDirectory().Read(ComposeDirectory.Around(keys) + topLevel);
+        string encrypted = Architecture.Sources.Read("tests/Cluster.UnitTests/Compatibility/Stored/3f94be66/secret.age");
+        ComposeDirectory directory = new() { Files = { [$"{ComposeDirectory.Path}/key.age"] = encrypted } };
+        ComposeResult result = directory.Read(ComposeDirectory.Around(keys) + topLevel);
         return result.Errors.Count == 0 && result.Warnings.Count == 0;
     }
 }

@@ -30,6 +30,14 @@ internal static class FormatSurface
     /// <summary>Lists that need more than the fake daemon offers, and the classes that declare their <see cref="ListFormat"/>.</summary>
     private static readonly Dictionary<string, Type> DeclaredLists = new(StringComparer.Ordinal)
     {
+        ["alert ls"] = typeof(Cluster.Cli.Alerts.AlertListCommand),
+        ["audit"] = typeof(Cluster.Cli.Audit.AuditCommand),
+        ["auth link ls"] = typeof(Cluster.Cli.Login.LinkListCommand),
+        ["auth provider ls"] = typeof(Cluster.Cli.Login.ProviderListCommand),
+        ["auth rule ls"] = typeof(Cluster.Cli.Login.RuleListCommand),
+        ["backup ls"] = typeof(Cluster.Cli.Backups.BackupListCommand),
+        ["cert ls"] = typeof(Cluster.Cli.Identities.CertListCommand),
+        ["cert whoami"] = typeof(Cluster.Cli.Identities.CertWhoamiCommand),
         ["container stats"] = typeof(Cluster.Cli.Containers.ContainerStatsCommand),
         ["route ls"] = typeof(Cluster.Cli.Routes.RouteListCommand),
         ["service ps --timeline"] = typeof(Cluster.Cli.Tasks.TimelineTable),
@@ -38,6 +46,7 @@ internal static class FormatSurface
         ["volume backup ls"] = typeof(Cluster.Cli.Volumes.Backups.VolumeBackupListCommand),
         ["volume ls --cluster"] = typeof(CsiVolumeLists),
         ["volume snapshot ls"] = typeof(Cluster.Cli.Volumes.SnapshotListCommand),
+        ["volume verify"] = typeof(Cluster.Cli.Volumes.VolumeVerifyCommand),
     };
 
     private static readonly string[] Objects = ["info", "version", "volume inspect data", "debug raft", "debug owned"];
@@ -74,9 +83,13 @@ internal static class FormatSurface
 
         foreach ((string list, Type owner) in DeclaredLists)
         {
-            ListFormat format = (ListFormat)owner.GetField("Format", BindingFlags.NonPublic | BindingFlags.Static)!.GetValue(null)!;
-            Exception error = await Xunit.Assert.ThrowsAnyAsync<Exception>(() => format.WriteAsync(TextWriter.Null, "{{.NoSuchField}}", false, []));
-            surface.Add($"cluster {list} --format", error.Message.Split(Listed)[1].Split(", "));
+            FieldInfo[] fields = owner.GetFields(BindingFlags.NonPublic | BindingFlags.Static);
+            foreach (ListFormat format in fields.Select(static field => field.GetValue(null)).OfType<ListFormat>())
+            {
+                Exception error =
+                    await Xunit.Assert.ThrowsAnyAsync<Exception>(() => format.WriteAsync(TextWriter.Null, "{{.NoSuchField}}", false, []));
+                surface.Add($"cluster {list} --format", error.Message.Split(Listed)[1].Split(", "));
+            }
         }
 
         foreach (string one in Objects)
@@ -85,6 +98,7 @@ internal static class FormatSurface
             surface.Add($"cluster {string.Join(' ', one.Split(' ').Take(2))} --format json", PathsIn(shown, ""));
         }
 
+        foreach ((string command, JsonNode report) in ReportSamples.All()) surface.Add($"cluster {command} --format json", PathsIn(report, ""));
         for (int seed = 0; seed < Samples; seed++) AddRandom(surface, new RandomModel(seed));
     }
 

@@ -13,8 +13,10 @@ using V1 = Cluster.Api.V1;
 
 namespace Cluster.UnitTests.Compatibility;
 
-/// <summary>Opens the data that d3ed8b64 stored at feature level 2, including routes, certificates and metrics.</summary>
-public sealed class SecondReleaseDataTests() : StoredDataTests("d3ed8b64")
+public sealed class SecondReleaseDataTests() : SecondLevelDataTests("d3ed8b64");
+
+/// <summary>Opens what releases store from feature level 2 on: routes, certificates and metrics.</summary>
+public abstract class SecondLevelDataTests(string release) : StoredDataTests(release)
 {
     [Fact]
     public void Routes_keep_their_options()

@@ -124,7 +124,7 @@ public abstract class StoredDataTests(string release) : IDisposable
     {
         SetClock clock = new() { Ahead = _stored.MadeAt + TimeSpan.FromMinutes(1) - TimeProvider.System.GetUtcNow() };
         await using NodeDaemon node = await NodeDaemon.StartAsync(state => StoredData.Copy(_stored.PathOf("state"), state), clock);
-        await Identities.ReleasedIdentities.CheckAsync(node, _stored.PathOf(""));
+        await Identities.ReleasedIdentities.CheckAsync(node, _stored.PathOf(""), areRecorded: _stored.Log().Identities.Any());
     }
 
     private protected void Check(string name, JsonNode found)

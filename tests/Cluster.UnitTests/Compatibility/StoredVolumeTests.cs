@@ -7,20 +7,25 @@ using Xunit;
 
 namespace Cluster.UnitTests.Compatibility;
 
+public sealed class SecondReleaseVolumeTests() : StoredVolumeTests("d3ed8b64");
+
+public sealed class ThirdReleaseVolumeTests() : StoredVolumeTests("3f94be66");
+
 /// <summary>
-/// Opens the replicated volume that d3ed8b64 stored on two nodes. Restoring a snapshot needs root to set file owners,
+/// Opens the replicated volume that a release stored on two nodes. Restoring a snapshot needs root to set file owners,
 /// so the live upgrade test covers that.
 /// </summary>
-public sealed class StoredVolumeTests : IDisposable
+public abstract class StoredVolumeTests : IDisposable
 {
     private const string Volume = "db";
 
-    private readonly StoredData _stored = new("d3ed8b64");
+    private readonly StoredData _stored;
     private readonly SnapshotNode _primary = new();
     private readonly SnapshotNode _replica = new();
 
-    public StoredVolumeTests()
+    protected StoredVolumeTests(string release)
     {
+        _stored = new(release);
         Unpack("primary.tar.gz", _primary);
         Unpack("replica.tar.gz", _replica);
     }
@@ -30,6 +35,7 @@ public sealed class StoredVolumeTests : IDisposable
         _replica.Dispose();
         _primary.Dispose();
         _stored.Dispose();
+        GC.SuppressFinalize(this);
     }
 
     [Fact]

@@ -18,7 +18,8 @@ internal static class ReleasedIdentities
 {
     /// <param name="node">The manager.</param>
     /// <param name="directory">Has the identities of the operator ops and of the reader viewer.</param>
-    public static async Task CheckAsync(NodeDaemon node, string directory)
+    /// <param name="areRecorded">Whether the release kept a record of each certificate.</param>
+    public static async Task CheckAsync(NodeDaemon node, string directory, bool areRecorded)
     {
         await NodeDaemon.UntilAsync(async () =>
             (await node.Control.GetClusterAsync(new())).Cluster.FeatureLevel >= FeatureLevels.Third
@@ -35,6 +36,25 @@ internal static class ReleasedIdentities
         );
 
         Assert.Equal(UserRole.Operator, (await OwnAsync(ops)).Role);
+        if (areRecorded)
+        {
+            Assert.Equal(UserRole.Reader, (await OwnAsync(viewer)).Role);
+        }
+        else
+        {
+            await CheckOnlyUsedAreKnownAsync(node);
+        }
+
+        Assert.Equal(0, (await RunAsync(node, "revoke", "--force", "viewer")).ExitCode);
+        RevocationTests.AssertRevoked(await Assert.ThrowsAsync<RpcException>(() => OwnAsync(viewer)));
+        await OwnAsync(ops);
+
+        Assert.Equal(0, (await RunAsync(node, "revoke", "ops")).ExitCode);
+        RevocationTests.AssertRevoked(await Assert.ThrowsAsync<RpcException>(() => OwnAsync(ops)));
+    }
+
+    private static async Task CheckOnlyUsedAreKnownAsync(NodeDaemon node)
+    {
         await NodeDaemon.UntilAsync(async () =>
             (await RunAsync(node, "ls", "--format", "{{.Name}} {{.Origin}} {{.Status}}")).Output
             == "ops unrecorded valid\n"
@@ -42,12 +62,6 @@ internal static class ReleasedIdentities
 
         // The viewer has not been used, so its name is not known.
         Assert.Contains("add --force", (await RunAsync(node, "revoke", "viewer")).Error, StringComparison.Ordinal);
-        Assert.Equal(0, (await RunAsync(node, "revoke", "--force", "viewer")).ExitCode);
-        RevocationTests.AssertRevoked(await Assert.ThrowsAsync<RpcException>(() => OwnAsync(viewer)));
-        await OwnAsync(ops);
-
-        Assert.Equal(0, (await RunAsync(node, "revoke", "ops")).ExitCode);
-        RevocationTests.AssertRevoked(await Assert.ThrowsAsync<RpcException>(() => OwnAsync(ops)));
     }
 
     private static Task<CliResult> RunAsync(NodeDaemon node, params string[] arguments) =>

@@ -20,7 +20,7 @@ internal sealed class StackCloneCommand : CliCommand
     private readonly Option<bool> _dryRun;
     private readonly Option<bool> _detach;
     private readonly Option<bool> _quiet;
-    private readonly Option<TimeSpan?> _timeout = WaitTimeout.CreateTimeout();
+    private readonly Option<TimeSpan?> _timeout = TimeoutFlag.Create();
     private readonly Argument<string> _source;
     private readonly Argument<string> _name;
 

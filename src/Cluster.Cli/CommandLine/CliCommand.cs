@@ -117,7 +117,7 @@ internal abstract class CliCommand : Command
             {
                 await work(name);
             }
-            catch (Exception e) when (!ct.IsCancellationRequested && Describe(e) is { } error)
+            catch (Exception e) when (!ct.IsCancellationRequested && ErrorText.Describe(e) is { } error)
             {
                 ExitCode = Fail(await NotAContainerHint.ExplainAsync(_daemon, Name, error, ct), FailureCode);
             }
@@ -140,7 +140,7 @@ internal abstract class CliCommand : Command
             await Output.FlushAsync(CancellationToken.None);
             return ExitCode;
         }
-        catch (Exception e) when (Describe(e) is { } error)
+        catch (Exception e) when (ErrorText.Describe(e) is { } error)
         {
             int exitCode = Fail(await NotAContainerHint.ExplainAsync(_daemon, Name, error, ct), (e as CliException)?.ExitCode ?? FailureCode);
             return ct.IsCancellationRequested ? Interrupted : exitCode;
@@ -150,16 +150,6 @@ internal abstract class CliCommand : Command
             _daemon?.Dispose();
         }
     }
-
-    /// <summary>Returns null if the exception is a bug.</summary>
-    internal static string? Describe(Exception e) => e switch
-    {
-        OperationCanceledException or RpcException { StatusCode: StatusCode.Cancelled } => "interrupted",
-        RpcException failure => RpcErrorText.Of(failure),
-        CodecException => $"cannot parse the daemon's response ({e.Message}): are 'cluster' and 'clusterd' the same version?",
-        CliException or IOException or UnauthorizedAccessException => e.Message,
-        _ => null,
-    };
 
     private int Fail(string message, int exitCode)
     {

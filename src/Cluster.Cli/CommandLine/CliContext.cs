@@ -1,7 +1,5 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
-using System.Text;
-using Cluster.Cli.Terminals;
 using Cluster.Model.Ids;
 using Cluster.Model.Validation;
 
@@ -13,11 +11,8 @@ internal sealed class CliContext
     public const string SocketVariable = "CLUSTER_SOCKET";
     public const string DefaultSocket = "/run/cluster/clusterd.sock";
 
-    /// <summary>The daemon's path in the package. In a build it is next to the CLI.</summary>
-    private const string InstalledDaemon = "/usr/bin/clusterd";
-
     /// <summary>The same on every system: the carriage return of Windows would be escaped as a control character.</summary>
-    private const string LineEnd = "\n";
+    public const string LineEnd = "\n";
 
     private const int DefaultWidth = 80, DefaultHeight = 25;
 
@@ -92,37 +87,6 @@ internal sealed class CliContext
     /// </summary>
     public string Fit(string line) => IsTerminal ? TextRules.Truncate(Visible.Value(line), Math.Max(1, Width() - 1)) : Visible.Value(line);
 
-    public static CliContext ForProcess() => new()
-    {
-        // Console.Out would pass a long text on in pieces of 256 characters.
-        RawOutput = TextWriter.Synchronized(
-            new StreamWriter(Console.OpenStandardOutput(), Console.OutputEncoding, 16 << 10) { AutoFlush = true, NewLine = LineEnd }),
-        RawError = Console.Error,
-        IsTerminal = OperatingSystem.IsWindows()
-            ? WindowsConsole.ObeysEscapes
-            : !Console.IsErrorRedirected && System.Environment.GetEnvironmentVariable("TERM") is not (null or "dumb"),
-        Width = static () => ConsoleSize.Read().Columns,
-        Height = static () => ConsoleSize.Read().Rows,
-        IsInputTerminal = !Console.IsInputRedirected,
-        IsOutputTerminal = !Console.IsOutputRedirected,
-        WhenUnread = ClosedPipe.WhenGone,
-        Environment = VariableOf,
-        ReadSecret = SecretPrompt.Read,
-        OpenInput = Console.OpenStandardInput,
-        OpenOutput = Console.OpenStandardOutput,
-        OpenError = Console.OpenStandardError,
-        TakeTerminal = static resized => OperatingSystem.IsWindows() ? new WindowsTerminal(resized) : new RawTerminal(resized),
-        IsDaemonInstalled = static () => File.Exists(InstalledDaemon) || File.Exists(Path.Combine(AppContext.BaseDirectory, "clusterd")),
-    };
-
-    private static string? VariableOf(string name) => System.Environment.GetEnvironmentVariable(name) ?? name switch
-    {
-        // sudo does not pass PWD on, and without it ${PWD}/data would be another directory.
-        "PWD" => Directory.GetCurrentDirectory(),
-        "HOME" when OperatingSystem.IsWindows() => System.Environment.GetFolderPath(System.Environment.SpecialFolder.UserProfile),
-        _ => null,
-    };
-
     private sealed class RandomIds : IIdSource
     {
         public UInt128 Next()
@@ -131,44 +95,5 @@ internal sealed class CliContext
             RandomNumberGenerator.Fill(bytes);
             return BinaryPrimitives.ReadUInt128BigEndian(bytes) | UInt128.One;
         }
-    }
-}
-
-/// <summary>Detects that the program reading standard output through a pipe has exited.</summary>
-internal static class ClosedPipe
-{
-    /// <summary>
-    /// The kernel reports this at once. Otherwise only a write would notice, and the next line may take hours.
-    /// </summary>
-    /// <returns>A token that is cancelled when the reader has gone, or never if there is no pipe.</returns>
-    public static CancellationToken WhenGone()
-    {
-        if (!Console.IsOutputRedirected) return CancellationToken.None;
-        CancellationTokenSource gone = new();
-        new Thread(() =>
-        {
-            if (!OperatingSystem.IsWindows() && Interop.WaitForReaderToGo(Interop.StandardOutput)) gone.Cancel();
-        }) { IsBackground = true, Name = "output reader" }.Start();
-        return gone.Token;
-    }
-}
-
-/// <summary>Prompts for a line without echoing it.</summary>
-internal static class SecretPrompt
-{
-    /// <returns>Null if there is no line.</returns>
-    public static string? Read(string question)
-    {
-        if (Console.IsInputRedirected) return Console.In.ReadLine();
-        Console.Error.Write(question);
-        StringBuilder line = new();
-        for (ConsoleKeyInfo key; (key = Console.ReadKey(intercept: true)).Key != ConsoleKey.Enter;)
-        {
-            if (key.Key == ConsoleKey.Backspace && line.Length > 0) line.Length--;
-            else if (!char.IsControl(key.KeyChar)) line.Append(key.KeyChar);
-        }
-
-        Console.Error.WriteLine();
-        return line.ToString();
     }
 }

@@ -17,8 +17,4 @@ internal static class CliResults
     /// <summary>Returns the value or throws, adding a subject to an error that does not name one.</summary>
     public static T OrFail<T>(this Result<T> result, string subject) =>
         result.Error is { } error ? throw new CliException($"{subject}: {error.Message}") : result.Value;
-
-    /// <summary>Returns the value or throws, adding the flag's name to an error that begins with the value.</summary>
-    public static T OrFail<T>(this Result<T> result, Option flag) =>
-        result.Error is { } error ? throw new CliException($"{flag.Name} {error.Message}") : result.Value;
 }

@@ -1,4 +1,3 @@
-using Cluster.Model;
 using Grpc.Core;
 
 namespace Cluster.Cli.CommandLine;
@@ -11,18 +10,6 @@ internal static class WaitTimeout
 {
     /// <summary>The longest duration that a timer accepts.</summary>
     private static readonly TimeSpan Unlimited = TimeSpan.FromDays(49);
-
-    public static Option<TimeSpan?> CreateTimeout() => new("--timeout")
-    {
-        Description = "Maximum time to wait, such as 2m; the operation continues after the timeout",
-        CustomParser = result =>
-        {
-            Result<TimeSpan> timeout = GoDuration.Parse(result.Tokens[0].Value);
-            if (timeout.IsOk) return timeout.Value;
-            result.AddError($"--timeout: {timeout.Error!.Message}");
-            return null;
-        },
-    };
 
     /// <param name="context">Provides the clock.</param>
     /// <param name="timeout">Null means no timeout.</param>

@@ -84,7 +84,7 @@ internal abstract class NewContainerCommand : CliCommand
     {
         using AsyncServerStreamingCall<PullImageResponse> pulling =
             daemon.Images.PullImage(new PullImageRequest { Reference = image }, cancellationToken: ct);
-        await ImageTransferCommand.FollowAsync(Context, daemon, pulling, isQuiet: false, ct);
+        await ImageProgress.FollowAsync(Context, daemon, pulling, isQuiet: false, ct);
     }
 
     /// <summary>Rejects unsupported Docker flags, each with its alternative.</summary>

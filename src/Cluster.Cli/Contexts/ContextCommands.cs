@@ -16,7 +16,7 @@ internal sealed class ContextCreateCommand : CliCommand
         _identity = Text("--identity", "Identity file written by 'cluster cert issue'");
         _host = Text("--host", "Manager addresses, host:port, comma-separated (default: those in the file)");
         _name = One("NAME", "Context name");
-        _addresses = Added(SshAddress.CreateArgument("Instead of --identity: the nodes to reach through SSH, at least one of them a manager"));
+        _addresses = Added(SshFlags.CreateAddresses("Instead of --identity: the nodes to reach through SSH, at least one of them a manager"));
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)

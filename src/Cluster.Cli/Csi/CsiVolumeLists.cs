@@ -1,4 +1,3 @@
-using Cluster.Cli.Volumes;
 using Cluster.Model.Csi;
 
 namespace Cluster.Cli.Csi;
@@ -13,18 +12,6 @@ internal static class CsiVolumeLists
             new("Services", "SERVICE"), new("CreatedAt", "CREATED"), new("Containers", "CONTAINERS"), new("Labels", "LABELS"),
         ],
         "{{.Name}}\t{{.Group}}\t{{.Driver}}\t{{.Availability}}\t{{.Size}}\t{{.Status}}");
-
-    /// <summary>
-    /// Returns the volume of a CSI driver that a name means, or null. A volume of this machine is meant first, as in
-    /// Docker, and so stays usable while the cluster has no leader.
-    /// </summary>
-    /// <param name="node">The value of <c>--node</c>, which always means a local volume.</param>
-    public static async Task<CsiVolume?> FindAsync(DaemonConnection daemon, string name, string? node, CancellationToken ct)
-    {
-        if (node is not null || name.Length == 0) return null;
-        bool isHere = !daemon.IsRemote && (await VolumeNode.HereAsync(daemon, new() { Volume = name }, ct)).Find(name) is not null;
-        return isHere ? null : await CsiVolumeCalls.UnlessUnavailableAsync(() => daemon.Csi.FindAsync(name, ct));
-    }
 
     /// <summary><c>volume ls --cluster</c>.</summary>
     public static async Task WriteAsync(

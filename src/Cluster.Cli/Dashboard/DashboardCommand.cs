@@ -25,7 +25,7 @@ internal sealed class DashboardCommand : CliCommand
         await Context.Error.WriteLineAsync(
             "Open this address in a browser on this machine. Anyone who has it has your permissions, until Ctrl-C. "
                 + $"From another machine, first: ssh -L {server.Port}:{PageAddress.Host}:{server.Port} THIS-MACHINE");
-        PageSite site = new(Context.Time, () => ConnectionChoice.Open(flags, Context), Describe, daemon.Person)
+        PageSite site = new(Context.Time, () => ConnectionChoice.Open(flags, Context), ErrorText.Describe, daemon.Person)
         {
             RunCommand = (arguments, output, errors, ending) => CliProgram.RunAsync(
                 [.. arguments, .. ConnectionChoice.Repeat(flags)],

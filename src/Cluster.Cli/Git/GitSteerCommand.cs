@@ -8,7 +8,7 @@ internal sealed class GitSteerCommand : CliCommand
 {
     private readonly GitAction _action;
     private readonly Argument<string> _stack;
-    private readonly Option<TimeSpan?> _timeout = WaitTimeout.CreateTimeout();
+    private readonly Option<TimeSpan?> _timeout = TimeoutFlag.Create();
 
     private readonly Option<bool> _prune = new("--prune")
     {

@@ -174,7 +174,7 @@ internal sealed class GitSyncWaiter(DaemonConnection daemon, CliContext context,
         {
             await new StackWaiter(daemon, context, isQuiet).WaitAsync(stack, names, timeout: null, ct);
         }
-        catch (Exception e) when (CliCommand.Describe(e) is { } error)
+        catch (Exception e) when (ErrorText.Describe(e) is { } error)
         {
             if (!ct.IsCancellationRequested)
             {

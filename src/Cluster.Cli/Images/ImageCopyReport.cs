@@ -38,7 +38,7 @@ internal static class ImageCopyReport
         catch (Exception e) when (e is RpcException or CliException && !ct.IsCancellationRequested)
         {
             // The deployment itself has succeeded.
-            warnings = [$"cannot tell whether the images are on two nodes: {CliCommand.Describe(e)}"];
+            warnings = [$"cannot tell whether the images are on two nodes: {ErrorText.Describe(e)}"];
         }
 
         foreach (string warning in warnings)

@@ -147,7 +147,7 @@ internal sealed class ImageHosts : IDisposable
         {
             return new Answer(host, [], ManagerFailover.TooOld(host).Message);
         }
-        catch (Exception e) when (!ct.IsCancellationRequested && CliCommand.Describe(e) is { } error)
+        catch (Exception e) when (!ct.IsCancellationRequested && ErrorText.Describe(e) is { } error)
         {
             return new Answer(host, [], error);
         }

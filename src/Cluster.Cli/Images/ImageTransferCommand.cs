@@ -44,41 +44,8 @@ internal sealed class ImageTransferCommand : CliCommand
         DaemonConnection host = hosts?.HostOf(request.Reference) ?? daemon;
         using AsyncServerStreamingCall<PullImageResponse> call =
             _isPush ? host.HostImages.PushImage(request, cancellationToken: ct) : host.Images.PullImage(request, cancellationToken: ct);
-        Image image = await FollowAsync(Context, host, call, flags.GetValue(_quiet), ct);
+        Image image = await ImageProgress.FollowAsync(Context, host, call, flags.GetValue(_quiet), ct);
         if (!flags.GetValue(_quiet)) await Output.WriteLineAsync($"Digest: {image.Digest}");
         await Output.WriteLineAsync(image.Reference);
-    }
-
-    /// <summary>Returns the image once the transfer is complete.</summary>
-    public static async Task<Image> FollowAsync(
-        CliContext context, DaemonConnection daemon, AsyncServerStreamingCall<PullImageResponse> call, bool isQuiet, CancellationToken ct)
-    {
-        bool isShown = context.IsTerminal && !isQuiet;
-        Image? image = null;
-        try
-        {
-            await foreach (PullImageResponse response in call.ResponseStream.ReadAllAsync(ct))
-            {
-                image = response.Image ?? image;
-                if (isShown) Show(context, $"{HumanText.DecimalSize(response.DoneBytes)} of {HumanText.DecimalSize(response.TotalBytes)}");
-            }
-        }
-        catch (RpcException e) when (e.StatusCode == StatusCode.Unavailable)
-        {
-            throw daemon.Explain(e);
-        }
-        finally
-        {
-            if (isShown) Show(context, "");
-        }
-
-        return image ?? throw new CliException("the daemon did not report the result: check with 'cluster image ls'");
-    }
-
-    /// <summary>Overwrites the previous progress text.</summary>
-    private static void Show(CliContext context, string progress)
-    {
-        context.RawError.Write($"\r\e[2K{context.Fit(progress)}");
-        context.RawError.Flush();
     }
 }

@@ -21,8 +21,8 @@ internal sealed class ImportCommand : CliCommand
     private readonly Option<string[]> _map;
     private readonly Option<string[]> _ssh;
     private readonly Option<string[]> _acceptBind;
-    private readonly Option<TimeSpan?> _timeout = WaitTimeout.CreateTimeout();
-    private readonly Option<string> _sudoPasswordFile = SudoPassword.CreateFlag();
+    private readonly Option<TimeSpan?> _timeout = TimeoutFlag.Create();
+    private readonly Option<string> _sudoPasswordFile = SshFlags.CreateSudoPassword();
 
     public ImportCommand(CliContext context)
         : base(context, "import", "Move running stacks with their data from Docker Swarm or Compose into this cluster")

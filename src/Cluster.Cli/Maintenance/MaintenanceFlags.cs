@@ -15,7 +15,7 @@ internal sealed class MaintenanceFlags
         Description = "Continue although an earlier attempt left services degraded, or a node fails 'cluster doctor'",
     };
 
-    private readonly Option<TimeSpan?> _timeout = WaitTimeout.CreateTimeout();
+    private readonly Option<TimeSpan?> _timeout = TimeoutFlag.Create();
 
     public MaintenanceFlags(Command command)
     {
@@ -26,7 +26,7 @@ internal sealed class MaintenanceFlags
         command.Add(SudoPasswordFile);
     }
 
-    public Option<string> SudoPasswordFile { get; } = SudoPassword.CreateFlag();
+    public Option<string> SudoPasswordFile { get; } = SshFlags.CreateSudoPassword();
 
     public bool IsDryRun(ParseResult flags) => flags.GetValue(_dryRun);
 

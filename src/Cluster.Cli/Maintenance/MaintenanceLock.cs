@@ -92,7 +92,7 @@ internal sealed class MaintenanceLock : IAsyncDisposable
                 );
             }
         }
-        catch (Exception e) when (CliCommand.Describe(e) is not null)
+        catch (Exception e) when (ErrorText.Describe(e) is not null)
         {
             // The next command takes it over.
         }

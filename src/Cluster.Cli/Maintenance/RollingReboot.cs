@@ -46,7 +46,7 @@ internal sealed class RollingReboot(
             {
                 await RebootAsync(left[node.Id] with { Node = node }, ct);
             }
-            catch (Exception e) when (CliCommand.Describe(e) is { } failure)
+            catch (Exception e) when (ErrorText.Describe(e) is { } failure)
             {
                 // Tasks on a node that fails its checks would lose requests.
                 bool isRestored = e is not NodeCheckException && await TryRestoreAsync(node);
@@ -121,7 +121,7 @@ internal sealed class RollingReboot(
                 return true;
             });
         }
-        catch (Exception e) when (limit.IsCancellationRequested && CliCommand.Describe(e) is not null)
+        catch (Exception e) when (limit.IsCancellationRequested && ErrorText.Describe(e) is not null)
         {
             throw new CliException($"the drain takes longer than {GoDuration.Format(Timeout)}: raise --timeout");
         }
@@ -180,7 +180,7 @@ internal sealed class RollingReboot(
             await ChangeAsync(node, RebootMark.Restore, limit.Token);
             return true;
         }
-        catch (Exception e) when (CliCommand.Describe(e) is not null)
+        catch (Exception e) when (ErrorText.Describe(e) is not null)
         {
             return false;
         }

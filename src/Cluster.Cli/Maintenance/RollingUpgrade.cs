@@ -32,7 +32,7 @@ internal sealed class RollingUpgrade(
             {
                 await UpgradeAsync(left[node.Id], ct);
             }
-            catch (Exception e) when (CliCommand.Describe(e) is { } failure)
+            catch (Exception e) when (ErrorText.Describe(e) is { } failure)
             {
                 throw new CliException(
                     $"the upgrade stopped at node {node.Spec.Name}, after {steps.Count - left.Count} of {steps.Count}: "

@@ -10,7 +10,7 @@ namespace Cluster.Cli.Maintenance;
 /// <summary><c>upgrade</c>: takes a backup, and installs a package on all nodes through SSH.</summary>
 internal sealed class UpgradeCommand : CliCommand
 {
-    private readonly Option<string[]> _packages = PackageSet.CreateFlag();
+    private readonly Option<string[]> _packages = SshFlags.CreatePackages();
     private readonly Option<string[]> _skip;
     private readonly Option<bool> _allowDowngrade;
     private readonly Option<string> _backupDirectory;
@@ -34,7 +34,7 @@ internal sealed class UpgradeCommand : CliCommand
         _noBackup = Switch("--no-backup", "Do not take a backup");
         _encryption = new BackupEncryptionFlags(this);
         _maintenance = new MaintenanceFlags(this);
-        _addresses = Added(SshAddress.CreateArgument("The nodes, except this machine and those of an SSH context"));
+        _addresses = Added(SshFlags.CreateAddresses("The nodes, except this machine and those of an SSH context"));
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)

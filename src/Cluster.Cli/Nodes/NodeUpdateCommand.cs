@@ -13,7 +13,7 @@ internal sealed class NodeUpdateCommand : CliCommand
     private readonly Option<string[]> _removeLabels;
     private readonly Option<string> _role;
     private readonly Option<bool> _wait;
-    private readonly Option<TimeSpan?> _timeout = WaitTimeout.CreateTimeout();
+    private readonly Option<TimeSpan?> _timeout = TimeoutFlag.Create();
     private readonly ClusterSettingFlags _settings;
     private readonly Argument<string?> _node;
 

@@ -116,7 +116,7 @@ internal sealed class ForwardCommand : CliCommand
         {
             // The local program has closed its connection, or the command ends.
         }
-        catch (Exception e) when (Describe(e) is { } reason)
+        catch (Exception e) when (ErrorText.Describe(e) is { } reason)
         {
             lock (_printing) Context.Error.WriteLine($"cluster: {reason}");
         }

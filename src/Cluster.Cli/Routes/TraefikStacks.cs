@@ -1,4 +1,5 @@
 using Cluster.Model.Routes;
+using Cluster.Model.Routes.Traefik;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 using Grpc.Core;
@@ -68,7 +69,7 @@ internal static class TraefikStacks
     public static async Task WarnAsync(
         DaemonConnection daemon, CliContext context, IReadOnlyList<ServiceSpec> services, CancellationToken ct)
     {
-        bool hasLabels = services.Any(static service => RouteTable.DependsOn(service with { Routes = [] }, readsLabels: true));
+        bool hasLabels = services.Any(static service => TraefikRouteTable.DependsOn(service with { Routes = [] }, readsLabels: true));
         bool hasSteps = services.SelectMany(static service => service.Routes).Any(static route => !route.Middlewares.IsEmpty);
         if (!(hasLabels || hasSteps) || await TryListAsync(daemon, ct) is not { } all) return;
         bool hasTraefik = services.Any(ConfiguresRoutes);

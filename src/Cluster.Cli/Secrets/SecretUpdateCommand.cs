@@ -23,7 +23,7 @@ internal sealed class SecretUpdateCommand : CliCommand
     private readonly Option<string> _refresh;
     private readonly Option<string> _signal;
     private readonly Option<bool> _detach;
-    private readonly Option<TimeSpan?> _timeout = WaitTimeout.CreateTimeout();
+    private readonly Option<TimeSpan?> _timeout = TimeoutFlag.Create();
     private readonly Option<bool> _quiet;
     private readonly Option<bool>? _encrypted;
     private readonly Argument<string> _file;

@@ -66,7 +66,7 @@ internal sealed class ServiceInspectCommand : CliCommand
 internal sealed class ServiceRemoveCommand : CliCommand
 {
     private readonly Option<bool> _wait;
-    private readonly Option<TimeSpan?> _timeout = WaitTimeout.CreateTimeout();
+    private readonly Option<TimeSpan?> _timeout = TimeoutFlag.Create();
     private readonly Argument<string[]> _services;
 
     public ServiceRemoveCommand(CliContext context)

@@ -15,7 +15,7 @@ internal sealed class ServiceCreateCommand : CliCommand
     private readonly ServiceFlags _spec;
     private readonly Option<string> _name;
     private readonly Option<bool> _detach;
-    private readonly Option<TimeSpan?> _timeout = WaitTimeout.CreateTimeout();
+    private readonly Option<TimeSpan?> _timeout = TimeoutFlag.Create();
     private readonly Option<bool> _noResolve;
     private readonly Option<bool> _quiet;
     private readonly Argument<string[]> _command;

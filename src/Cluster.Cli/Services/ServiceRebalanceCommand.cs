@@ -12,7 +12,7 @@ internal sealed class ServiceRebalanceCommand : CliCommand
 
     private readonly Option<bool> _dryRun;
     private readonly Option<bool> _detach;
-    private readonly Option<TimeSpan?> _timeout = WaitTimeout.CreateTimeout();
+    private readonly Option<TimeSpan?> _timeout = TimeoutFlag.Create();
     private readonly Option<string> _format;
     private readonly Argument<string[]> _services;
 

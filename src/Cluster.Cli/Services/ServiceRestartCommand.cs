@@ -6,7 +6,7 @@ namespace Cluster.Cli.Services;
 internal sealed class ServiceRestartCommand : CliCommand
 {
     private readonly Option<bool> _detach;
-    private readonly Option<TimeSpan?> _timeout = WaitTimeout.CreateTimeout();
+    private readonly Option<TimeSpan?> _timeout = TimeoutFlag.Create();
     private readonly Option<bool> _quiet;
     private readonly Argument<string[]> _services;
 

@@ -10,7 +10,7 @@ internal sealed class ServiceRollbackCommand : CliCommand
 {
     private readonly Option<int> _to = RevisionOption.Create();
     private readonly Option<bool> _detach;
-    private readonly Option<TimeSpan?> _timeout = WaitTimeout.CreateTimeout();
+    private readonly Option<TimeSpan?> _timeout = TimeoutFlag.Create();
     private readonly Option<bool> _quiet;
     private readonly Argument<string> _service;
 

@@ -7,7 +7,7 @@ namespace Cluster.Cli.Services;
 internal sealed class ServiceScaleCommand : CliCommand
 {
     private readonly Option<bool> _detach;
-    private readonly Option<TimeSpan?> _timeout = WaitTimeout.CreateTimeout();
+    private readonly Option<TimeSpan?> _timeout = TimeoutFlag.Create();
     private readonly Argument<string[]> _targets;
 
     public ServiceScaleCommand(CliContext context)

@@ -20,7 +20,7 @@ internal sealed class ServiceUpdateCommand : CliCommand
     private readonly Option<bool> _rollback;
     private readonly Option<bool> _pause, _continue, _abort;
     private readonly Option<bool> _detach;
-    private readonly Option<TimeSpan?> _timeout = WaitTimeout.CreateTimeout();
+    private readonly Option<TimeSpan?> _timeout = TimeoutFlag.Create();
     private readonly Option<bool> _noResolve;
     private readonly Option<bool> _quiet;
     private readonly Argument<string> _service;

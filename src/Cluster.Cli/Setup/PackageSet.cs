@@ -12,15 +12,6 @@ internal sealed class PackageSet
 
     public PackageVersion Version => _files[0].Version;
 
-    public static Option<string[]> CreateFlag() =>
-        new("--package")
-        {
-            Description =
-                "Debian package to install, or a directory, whose newest packages are used; can be repeated for "
-                + "other architectures (default: the current directory, then ./out)",
-            Arity = ArgumentArity.OneOrMore,
-        };
-
     /// <summary>Returns null if no path is given, and the default directories have no package.</summary>
     public static PackageSet? Find(IReadOnlyList<string> paths)
     {

@@ -2,14 +2,6 @@ using Cluster.Cli.Ssh;
 
 namespace Cluster.Cli.Setup;
 
-/// <summary>What <c>node init</c> with SSH addresses and <c>node add</c> are asked to do.</summary>
-internal sealed record SetupOptions(
-    IReadOnlyList<NodeSettings> Nodes,
-    PackageSet? Packages,
-    bool OpensFirewall,
-    SudoPassword Sudo
-);
-
 /// <summary>The flags that describe a node, which a setup over SSH reads for each host.</summary>
 internal sealed record NodeFlags(
     Option<string> Name,
@@ -22,8 +14,8 @@ internal sealed record NodeFlags(
 internal sealed class SetupFlags
 {
     private readonly NodeFlags _node;
-    private readonly Option<string[]> _packages = PackageSet.CreateFlag();
-    private readonly Option<string> _sudoPassword = SudoPassword.CreateFlag();
+    private readonly Option<string[]> _packages = SshFlags.CreatePackages();
+    private readonly Option<string> _sudoPassword = SshFlags.CreateSudoPassword();
     private readonly Option<bool> _noFirewall = new("--no-firewall")
     {
         Description = "Do not run 'cluster firewall allow' on the hosts",

@@ -15,7 +15,7 @@ internal sealed class SshInit
         Description = "How many of the first SSH addresses become managers (default: 3, or 1 with fewer than three)",
     };
 
-    private readonly Argument<string[]> _addresses = SshAddress.CreateArgument(
+    private readonly Argument<string[]> _addresses = SshFlags.CreateAddresses(
         $"Machines to check, install and join instead of this one, with {EncryptionFlag} by default; "
             + "--context names the context that is saved for them"
     );

@@ -5,6 +5,9 @@ namespace Cluster.Cli.Ssh;
 /// <summary>Reaches the local socket of a host's daemon through the host's shell.</summary>
 internal static class DaemonTunnel
 {
+    /// <summary>The hidden command that connects standard input and output to the daemon.</summary>
+    public const string Verb = "dial-stdio";
+
     /// <summary>The relay prints this line when it has connected. All later bytes are the daemon's.</summary>
     public const string Connected = "connected";
 
@@ -14,8 +17,8 @@ internal static class DaemonTunnel
     /// </summary>
     private const string Script = $$"""
         command -v cluster >/dev/null || { echo "the package cluster is not installed" >&2; exit 1; }
-        if cluster {{DialStdioCommand.Verb}} --help >/dev/null 2>&1; then
-            exec {{HostShell.Cli}} {{DialStdioCommand.Verb}}
+        if cluster {{Verb}} --help >/dev/null 2>&1; then
+            exec {{HostShell.Cli}} {{Verb}}
         fi
         exec perl -MIO::Socket::UNIX -e '
             my $daemon = IO::Socket::UNIX->new(Peer => $ARGV[0]) or die "clusterd does not respond at $ARGV[0]: $!\n";

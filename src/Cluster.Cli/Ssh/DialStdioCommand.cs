@@ -6,10 +6,8 @@ namespace Cluster.Cli.Ssh;
 /// <summary><c>dial-stdio</c>: connects standard input and output to the daemon's socket, for clients behind ssh.</summary>
 internal sealed class DialStdioCommand : CliCommand
 {
-    public const string Verb = "dial-stdio";
-
     public DialStdioCommand(CliContext context)
-        : base(context, Verb, "Connect standard input and output to the daemon; SSH contexts run it") => Hidden = true;
+        : base(context, DaemonTunnel.Verb, "Connect standard input and output to the daemon; SSH contexts run it") => Hidden = true;
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {

@@ -54,7 +54,7 @@ internal sealed class ManagerPool
             }
             catch (Exception e) when (IsOutage(e))
             {
-                failure = CliCommand.Describe(e)!;
+                failure = ErrorText.Describe(e)!;
                 MoveToEnd(manager);
             }
         }

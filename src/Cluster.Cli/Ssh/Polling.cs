@@ -63,7 +63,7 @@ internal sealed class Polling(CliContext context, TimeSpan timeout)
         {
             return await obstacleAsync();
         }
-        catch (Exception e) when (!ct.IsCancellationRequested && CliCommand.Describe(e) is { } failure)
+        catch (Exception e) when (!ct.IsCancellationRequested && ErrorText.Describe(e) is { } failure)
         {
             return failure;
         }

@@ -23,10 +23,6 @@ internal sealed record SshAddress(string? User, string Host, int? Port)
         }
     }
 
-    /// <summary>Returns an optional argument for any number of addresses.</summary>
-    public static Argument<string[]> CreateArgument(string description) =>
-        new("ADDRESS") { Description = $"{description}; each as {Form}", Arity = ArgumentArity.ZeroOrMore };
-
     public static bool HasScheme(string text) => text.StartsWith(Scheme, StringComparison.Ordinal);
 
     /// <summary>Refuses an address that is given twice.</summary>

@@ -33,12 +33,6 @@ internal sealed class SudoPassword
     /// <summary>What to do if sudo needs a password and there is none.</summary>
     public string Advice { get; }
 
-    public static Option<string> CreateFlag() =>
-        new(FlagName)
-        {
-            Description = "File with the password for sudo on the hosts, or - for standard input (default: prompt)",
-        };
-
     /// <param name="context">Provides the terminal.</param>
     /// <param name="path">The value of the flag, or null.</param>
     /// <param name="ct">Cancels the reading.</param>

@@ -29,7 +29,7 @@ internal sealed class StackDeployCommand : CliCommand
     private readonly Option<bool> _stopTraefik;
     private readonly Option<bool> _dryRun;
     private readonly Option<bool> _detach;
-    private readonly Option<TimeSpan?> _timeout = WaitTimeout.CreateTimeout();
+    private readonly Option<TimeSpan?> _timeout = TimeoutFlag.Create();
     private readonly Option<bool> _quiet;
     private readonly Option<string> _resolveImage;
     private readonly GitSourceFlags _git = new();

@@ -9,7 +9,7 @@ namespace Cluster.Cli.Stacks;
 internal sealed class StackRemoveCommand : CliCommand
 {
     private readonly Option<bool> _detach;
-    private readonly Option<TimeSpan?> _timeout = WaitTimeout.CreateTimeout();
+    private readonly Option<TimeSpan?> _timeout = TimeoutFlag.Create();
     private readonly Argument<string[]> _stacks;
 
     public StackRemoveCommand(CliContext context)

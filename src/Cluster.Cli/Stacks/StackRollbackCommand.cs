@@ -16,7 +16,7 @@ internal sealed class StackRollbackCommand : CliCommand
     private readonly Option<bool> _abort;
     private readonly Option<bool> _abandon;
     private readonly Option<bool> _detach;
-    private readonly Option<TimeSpan?> _timeout = WaitTimeout.CreateTimeout();
+    private readonly Option<TimeSpan?> _timeout = TimeoutFlag.Create();
     private readonly Option<bool> _quiet;
     private readonly Argument<string> _stack;
 

@@ -7,7 +7,7 @@ internal sealed class VolumeMoveCommand : CliCommand
 {
     private readonly Option<string> _node;
     private readonly Option<bool> _detach;
-    private readonly Option<TimeSpan?> _timeout = WaitTimeout.CreateTimeout();
+    private readonly Option<TimeSpan?> _timeout = TimeoutFlag.Create();
     private readonly Argument<string> _volume;
     private readonly Argument<string> _target;
 

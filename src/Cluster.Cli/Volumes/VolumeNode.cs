@@ -1,5 +1,4 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Csi;
 using Cluster.Rpc;
 using Google.Protobuf;
 using Grpc.Core;
@@ -123,13 +122,25 @@ internal sealed record VolumeNode(DaemonConnection Daemon, NodeVolumes Found, bo
         _ => $"No such volume on any node: {volume}",
     });
 
+    /// <summary>
+    /// Returns the volume of a CSI driver that a name means, or null. A volume of this machine is meant first, as in
+    /// Docker, and so stays usable while the cluster has no leader.
+    /// </summary>
+    /// <param name="node">The value of <c>--node</c>, which always means a local volume.</param>
+    public static async Task<Model.Csi.CsiVolume?> FindCsiAsync(DaemonConnection daemon, string name, string? node, CancellationToken ct)
+    {
+        if (node is not null || name.Length == 0) return null;
+        bool isHere = !daemon.IsRemote && (await HereAsync(daemon, new() { Volume = name }, ct)).Find(name) is not null;
+        return isHere ? null : await CsiVolumeCalls.UnlessUnavailableAsync(() => daemon.Csi.FindAsync(name, ct));
+    }
+
     /// <summary>Finds the node that has a volume, or a snapshot of it if one is named.</summary>
     public static async Task<VolumeNode> FindAsync(
         DaemonConnection daemon, string volume, string? snapshot, string? node, CancellationToken ct)
     {
         List<VolumeNode> nodes =
             await ListAsync(daemon, new ListNodeVolumesRequest { Volume = volume, Node = node ?? "" }, ct);
-        if (nodes.All(one => one.Find(volume) is null) && await CsiVolumeLists.FindAsync(daemon, volume, node, ct) is { } csi)
+        if (nodes.All(one => one.Find(volume) is null) && await FindCsiAsync(daemon, volume, node, ct) is { } csi)
             throw new CliException(
                 $"volume {volume} belongs to the CSI driver {csi.Spec.Driver}: only a service that mounts it can access its files");
         if (snapshot is null)
@@ -244,26 +255,4 @@ internal sealed record VolumeNode(DaemonConnection Daemon, NodeVolumes Found, bo
 
         throw new CliException("the connection to the node was lost");
     }
-}
-
-/// <summary>A command for a volume on any node.</summary>
-internal abstract class VolumeCommand : CliCommand
-{
-    protected VolumeCommand(CliContext context, string name, string description, params string[] aliases)
-        : base(context, name, description, aliases) =>
-        NodeFlag = Text("--node", "Node of the volume; required when several nodes have a volume of this name");
-
-    protected Option<string> NodeFlag { get; }
-
-    protected Argument<string?> Optional(string name, string description) =>
-        Added(new Argument<string?>(name) { Description = description, Arity = ArgumentArity.ZeroOrOne });
-
-    /// <summary>Returns null if the name does not mean a volume of a CSI driver.</summary>
-    protected Task<Model.Csi.CsiVolume?> FindCsiAsync(ParseResult flags, DaemonConnection daemon, string name, CancellationToken ct) =>
-        CsiVolumeLists.FindAsync(daemon, name, flags.GetValue(NodeFlag), ct);
-
-    protected Task<List<VolumeNode>> ListNodesAsync(
-        ParseResult flags, DaemonConnection daemon, string volume, bool withSize, CancellationToken ct) =>
-        VolumeNode.ListAsync(
-            daemon, new() { Volume = volume, Node = flags.GetValue(NodeFlag) ?? "", WithSize = withSize }, ct);
 }

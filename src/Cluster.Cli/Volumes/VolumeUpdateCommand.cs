@@ -46,7 +46,7 @@ internal sealed class VolumeUpdateCommand : CliCommand
     private static async Task LimitAsync(string name, string size, string? node, DaemonConnection daemon, CancellationToken ct)
     {
         if (size != SizeLimit.Default) SizeLimit.Parse(size).OrFail();
-        if (await CsiVolumeLists.FindAsync(daemon, name, node, ct) is not null) throw new CliException(SizeIsLocal);
+        if (await VolumeNode.FindCsiAsync(daemon, name, node, ct) is not null) throw new CliException(SizeIsLocal);
         VolumeNode home = await VolumeNode.FindAsync(daemon, name, snapshot: null, node, ct);
         await home.AskAsync(new VolumeRequest { Action = VolumeAction.Limit, Volume = name, SizeLimit = size }, ct);
     }

@@ -185,7 +185,7 @@ internal sealed class VolumeVerifyCommand : VolumeCommand
             }
             catch (Exception e) when (!ct.IsCancellationRequested && e is CliException or RpcException)
             {
-                error = Describe(e);
+                error = ErrorText.Describe(e);
             }
         }
 

@@ -28,7 +28,7 @@ public static class RouteCommands
     internal static RouteTable Translate(StoreView view, IReadOnlyList<(ServiceId Id, ServiceSpec Spec)> services, RouteSettings? settings = null)
     {
         settings ??= SettingsOf(view);
-        RouteTable table = RouteTable.Of(
+        RouteTable table = TraefikRouteTable.Of(
             services, settings.ReadsTraefikLabels, settings.IsTraefikExtended, (file, variables) => TraefikFiles.Find(view, file, variables));
         return settings.IsTraefikExtended ? TraefikPortChecks.WithoutTakenPorts(view, table, services) : table;
     }
@@ -93,7 +93,7 @@ public static class RouteCommands
 
     /// <summary>In the extended translation, the URL of a Traefik service can name any service.</summary>
     internal static bool IsCandidate(ServiceSpec spec, RouteSettings settings) =>
-        RouteTable.DependsOn(spec, settings.ReadsTraefikLabels) || (settings.IsTraefikExtended && spec.Container.OneOff is null);
+        TraefikRouteTable.DependsOn(spec, settings.ReadsTraefikLabels) || (settings.IsTraefikExtended && spec.Container.OneOff is null);
 
     /// <summary>Returns the services on which the routes depend, oldest first.</summary>
     internal static List<(ServiceId Id, ServiceSpec Spec)> Candidates(StoreView view, RouteSettings? settings = null)

@@ -1,5 +1,3 @@
-using Cluster.Model.Routes.Traefik;
-
 namespace Cluster.Model.Routes;
 
 /// <summary>The routes that are in effect for one service. Every node gets them.</summary>
@@ -41,6 +39,8 @@ public sealed record RouteNote(string Service, string Text);
 /// </summary>
 public sealed record RouteTable(ValueList<ServiceRoutes> Services, ValueList<RouteNote> Notes)
 {
+    public const string TraefikPrefix = "traefik.";
+
     /// <summary>The peers that Traefik's entry points trust, at most one entry for each port.</summary>
     public ValueList<Edge.EntryPointTrust> EntryPoints { get; init; } = [];
 
@@ -62,20 +62,18 @@ public sealed record RouteTable(ValueList<ServiceRoutes> Services, ValueList<Rou
 
     /// <summary>Whether a service can have routes, which is cheaper to find out than the routes.</summary>
     public static bool MayHaveRoutes(ServiceSpec spec, bool readsLabels) =>
-        !spec.Routes.IsEmpty || (readsLabels && TraefikLabels.AreOn(spec));
+        !spec.Routes.IsEmpty || (readsLabels && HasTraefikLabels(spec));
 
-    /// <summary>Whether a service can have routes, or is a Traefik whose configuration applies to those of others.</summary>
-    public static bool DependsOn(ServiceSpec spec, bool readsLabels) =>
-        MayHaveRoutes(spec, readsLabels) || (readsLabels && TraefikService.ConfiguresRoutes(spec));
+    public static bool HasTraefikLabels(ServiceSpec spec) =>
+        spec.Labels.Items.Keys.Any(IsTraefikLabel) || spec.Container.Labels.Items.Keys.Any(IsTraefikLabel);
+
+    public static bool IsTraefikLabel(string key) => key.StartsWith(TraefikPrefix, StringComparison.OrdinalIgnoreCase);
 
     /// <param name="services">In order of precedence: of two conflicting routes the later one is left out.</param>
-    /// <param name="readsLabels">Whether Traefik's labels count.</param>
-    /// <param name="isExtended">See <see cref="RouteSettings.IsTraefikExtended"/>.</param>
-    /// <param name="files">The configs of Traefik services.</param>
+    /// <param name="readLabels">Returns the routes from a service's labels, and adds its remarks to the list.</param>
     public static RouteTable Of(
-        IReadOnlyList<(ServiceId Id, ServiceSpec Spec)> services, bool readsLabels, bool isExtended = false, TraefikFileLookup? files = null)
+        IReadOnlyList<(ServiceId Id, ServiceSpec Spec)> services, Func<ServiceSpec, List<string>, IEnumerable<RouteSpec>> readLabels)
     {
-        TraefikRoutes? traefik = readsLabels ? new([.. services.Select(static service => service.Spec)], isExtended, files) : null;
         List<ServiceRoutes> routed = [];
         List<RouteNote> notes = [];
         Dictionary<string, List<(RouteSpec Route, string Service)>> taken = new(StringComparer.Ordinal);
@@ -84,7 +82,7 @@ public sealed record RouteTable(ValueList<ServiceRoutes> Services, ValueList<Rou
             List<string> remarks = [];
             List<RouteSpec> routes = [];
             int port = spec.Ports.FirstOrDefault(static port => port.Protocol == PortProtocol.Tcp)?.TargetPort ?? 0;
-            foreach (RouteSpec route in spec.Routes.Concat(traefik?.Read(spec, remarks) ?? []))
+            foreach (RouteSpec route in spec.Routes.Concat(readLabels(spec, remarks)))
             {
                 if (!taken.TryGetValue(route.Host, out var others)) taken[route.Host] = others = [];
                 if (others.Find(other => other.Route.ConflictsWith(route)) is ({ } winner, { } holder))
@@ -107,11 +105,7 @@ public sealed record RouteTable(ValueList<ServiceRoutes> Services, ValueList<Rou
             notes.AddRange(remarks.Distinct(StringComparer.Ordinal).Select(text => new RouteNote(spec.Name, text)));
         }
 
-        return new(routed.ToValueList(), notes.ToValueList())
-        {
-            EntryPoints = traefik?.Trust ?? [],
-            SecretUsers = [.. traefik?.SecretUsers ?? []],
-        };
+        return new(routed.ToValueList(), notes.ToValueList());
     }
 
     /// <summary>

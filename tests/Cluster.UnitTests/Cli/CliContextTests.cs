@@ -13,9 +13,9 @@ public sealed class CliContextTests
         try
         {
             Environment.SetEnvironmentVariable("PWD", null);
-            Assert.Equal(Directory.GetCurrentDirectory(), CliContext.ForProcess().Environment("PWD"));
+            Assert.Equal(Directory.GetCurrentDirectory(), ProcessContext.Create().Environment("PWD"));
             Environment.SetEnvironmentVariable("PWD", "/a/link");
-            Assert.Equal("/a/link", CliContext.ForProcess().Environment("PWD"));
+            Assert.Equal("/a/link", ProcessContext.Create().Environment("PWD"));
         }
         finally
         {

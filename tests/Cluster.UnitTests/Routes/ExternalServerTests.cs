@@ -1,5 +1,6 @@
 using System.Net;
 using Cluster.Model.Routes;
+using Cluster.Model.Routes.Traefik;
 using Xunit;
 
 namespace Cluster.UnitTests.Routes;
@@ -49,7 +50,7 @@ public sealed class ExternalServerTests : RunningProxy
             "http.routers.a.rule=Host(`a.org`)",
             $"http.services.a.loadbalancer.server.url={url}"
         );
-        RouteSpec route = RouteTable.Of([(default, service)], readsLabels: true, isExtended: true).Services[0].Routes[
+        RouteSpec route = TraefikRouteTable.Of([(default, service)], readsLabels: true, isExtended: true).Services[0].Routes[
             0
         ];
         Assert.Equal((host is null, host), (route.IsClosed, route.Servers?.Hosts.Single()));

@@ -4,6 +4,7 @@ using Cluster.Model.Ids;
 using Cluster.Model.Parsing;
 using Cluster.Model.Routes;
 using Cluster.Model.Routes.Middlewares;
+using Cluster.Model.Routes.Traefik;
 using Cluster.Model.Specs;
 using Cluster.Proxy.Http;
 using Cluster.Proxy.Routing;
@@ -27,7 +28,7 @@ internal sealed class TraefikCluster
         : this(isExtended: false, services) { }
 
     public TraefikCluster(bool isExtended, params ServiceSpec[] services)
-        : this(RouteTable.Of([.. services.Select(static spec => (default(ServiceId), spec))], true, isExtended)) { }
+        : this(TraefikRouteTable.Of([.. services.Select(static spec => (default(ServiceId), spec))], true, isExtended)) { }
 
     public TraefikCluster(RouteTable table)
     {

@@ -1,4 +1,5 @@
 using Cluster.Model.Routes;
+using Cluster.Model.Routes.Traefik;
 using Cluster.Model.Specs;
 using Xunit;
 
@@ -103,7 +104,7 @@ public sealed class TraefikRoutesTests
     public void Needs_the_setting_and_the_label_that_enables()
     {
         ServiceSpec web = Service("web", "routers.r.rule=Host(`a.org`)");
-        Assert.Equal(new RouteTable([], []), RouteTable.Of([(default, web)], readsLabels: false));
+        Assert.Equal(new RouteTable([], []), TraefikRouteTable.Of([(default, web)], readsLabels: false));
         Assert.Empty(TableOf(web with { Labels = web.Labels.Without("traefik.enable") }).Services);
     }
 
@@ -117,7 +118,7 @@ public sealed class TraefikRoutesTests
     };
 
     private static RouteTable TableOf(params ServiceSpec[] services) =>
-        RouteTable.Of(
+        TraefikRouteTable.Of(
             [.. services.Select(static spec => (default(Cluster.Model.Ids.ServiceId), spec))], readsLabels: true);
 
     private static IEnumerable<string> Texts(RouteTable table) =>

@@ -15,12 +15,10 @@ namespace Cluster.Cli.Backups.Drills;
 /// </summary>
 internal sealed class DrillJobCommand : CliCommand
 {
-    public const string Verb = "drill-job";
-
     private static readonly TimeSpan PollPeriod = TimeSpan.FromSeconds(2);
 
     public DrillJobCommand(CliContext context)
-        : base(context, Verb, "Run one restore drill; only the container of a drill runs this")
+        : base(context, DrillJobs.Verb, "Run one restore drill; only the container of a drill runs this")
     {
         Hidden = true;
         CleansUp = true;
@@ -90,7 +88,7 @@ internal sealed class DrillJobCommand : CliCommand
             await run.RunAsync(repository, live, ending.Token);
             return run.Result;
         }
-        catch (Exception e) when (!ct.IsCancellationRequested && Describe(e) is { } error)
+        catch (Exception e) when (!ct.IsCancellationRequested && ErrorText.Describe(e) is { } error)
         {
             string timedOut = $"it timed out after {GoDuration.Format(settings.Timeout)} (--timeout)";
             return run.Result with { Error = limit.IsCancellationRequested ? timedOut : error };

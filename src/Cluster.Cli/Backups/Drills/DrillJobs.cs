@@ -12,6 +12,9 @@ namespace Cluster.Cli.Backups.Drills;
 /// </summary>
 internal sealed class DrillJobs(DaemonConnection daemon, CliContext context)
 {
+    /// <summary>The hidden command below <c>cluster backup</c> that a drill's container runs.</summary>
+    public const string Verb = "drill-job";
+
     public const string NamePrefix = "cluster-drill-";
 
     /// <summary>Tells the container which job it belongs to.</summary>
@@ -29,7 +32,7 @@ internal sealed class DrillJobs(DaemonConnection daemon, CliContext context)
             Placement = job.Placement with { Constraints = ["node.role==manager"] },
             Container = job.Container with
             {
-                Command = [BackupLabels.CliPath, "backup", DrillJobCommand.Verb],
+                Command = [BackupLabels.CliPath, "backup", Verb],
 
                 // Without RESTIC_CACHE_DIR, restic has no cache that could hide damage.
                 Env = [$"{JobVariable}={job.Name}"],

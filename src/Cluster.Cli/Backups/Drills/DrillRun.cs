@@ -123,7 +123,7 @@ internal sealed class DrillRun(DaemonConnection daemon, CliContext context, Serv
                 DrillPlan plan = new(source.State, source.Record.Volumes, selection, group, nodes);
                 checkedCount += await CheckAsync(plan, volumes, ct);
             }
-            catch (Exception e) when (!ct.IsCancellationRequested && CliCommand.Describe(e) is { } error)
+            catch (Exception e) when (!ct.IsCancellationRequested && ErrorText.Describe(e) is { } error)
             {
                 await context.Output.WriteLineAsync($"  failed: {error}");
                 errors.Add($"{group.Name}: {error}");

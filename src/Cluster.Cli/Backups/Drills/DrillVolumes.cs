@@ -33,7 +33,7 @@ internal sealed class DrillVolumes(
             {
                 await RestoreAsync(clone, volume.Saved, await FindNodeAsync(clone, volume, ct), ct);
             }
-            catch (Exception e) when (!ct.IsCancellationRequested && CliCommand.Describe(e) is { } error)
+            catch (Exception e) when (!ct.IsCancellationRequested && ErrorText.Describe(e) is { } error)
             {
                 throw new CliException($"volume {volume.Saved.Name} was not restored on {volume.Node.Name}: {error}");
             }
@@ -82,7 +82,7 @@ internal sealed class DrillVolumes(
             await using HeldVolumeCall call = new(await FindNodeAsync(clone, ofNode[0], ct), request, context.Time);
             await call.ReadAsync(ct);
         }
-        catch (Exception e) when (!ct.IsCancellationRequested && CliCommand.Describe(e) is { } error)
+        catch (Exception e) when (!ct.IsCancellationRequested && ErrorText.Describe(e) is { } error)
         {
             throw new CliException($"node {ofNode[0].Node.Name} cannot take the volumes: {error}");
         }

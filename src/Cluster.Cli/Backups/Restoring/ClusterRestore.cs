@@ -70,7 +70,7 @@ internal sealed class ClusterRestore(
 
             await CompleteAsync(source, ct);
         }
-        catch (Exception e) when (CliCommand.Describe(e) is { } error)
+        catch (Exception e) when (ErrorText.Describe(e) is { } error)
         {
             throw new CliException($"{error}. The restore is not complete: the same command resumes it");
         }

@@ -55,7 +55,7 @@ internal sealed class VolumeRestores(
                         await RestoreAsync(client, placement, progress, token);
                         await AdoptAsync(placement, mayHaveMoved: progress.HasData, token);
                     }
-                    catch (Exception e) when (!ct.IsCancellationRequested && CliCommand.Describe(e) is { } error)
+                    catch (Exception e) when (!ct.IsCancellationRequested && ErrorText.Describe(e) is { } error)
                     {
                         errors.Enqueue(($"{placement.Volume.Name} on {placement.Node}", error));
                     }

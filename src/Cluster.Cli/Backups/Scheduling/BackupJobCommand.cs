@@ -8,10 +8,8 @@ namespace Cluster.Cli.Backups.Scheduling;
 /// </summary>
 internal sealed class BackupJobCommand : CliCommand
 {
-    public const string Verb = "job";
-
     public BackupJobCommand(CliContext context)
-        : base(context, Verb, "Make one scheduled backup; only the container of the backup job runs this")
+        : base(context, BackupSchedule.Verb, "Make one scheduled backup; only the container of the backup job runs this")
     {
         Hidden = true;
         CleansUp = true;
@@ -35,7 +33,7 @@ internal sealed class BackupJobCommand : CliCommand
         {
             await new BackupRun(daemon, Context, state, schedule, repository).RunAsync(ending.Token);
         }
-        catch (Exception e) when (limit.IsCancellationRequested && Describe(e) is not null)
+        catch (Exception e) when (limit.IsCancellationRequested && ErrorText.Describe(e) is not null)
         {
             throw new CliException(
                 $"the backup timed out after {GoDuration.Format(timeout)}: see 'cluster backup schedule --timeout'"

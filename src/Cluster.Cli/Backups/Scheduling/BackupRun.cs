@@ -79,7 +79,7 @@ internal sealed class BackupRun(
 
             return images;
         }
-        catch (Exception e) when (!ct.IsCancellationRequested && CliCommand.Describe(e) is { } error)
+        catch (Exception e) when (!ct.IsCancellationRequested && ErrorText.Describe(e) is { } error)
         {
             _errors.Enqueue($"images: {error}");
             return [];
@@ -144,7 +144,7 @@ internal sealed class BackupRun(
             await context.Output.WriteLineAsync($"Saved volume {volume.Name} of {volume.Node}");
             return volume with { Snapshot = result.ShortId };
         }
-        catch (Exception e) when (!ct.IsCancellationRequested && CliCommand.Describe(e) is { } error)
+        catch (Exception e) when (!ct.IsCancellationRequested && ErrorText.Describe(e) is { } error)
         {
             return Fail(volume, error);
         }

@@ -17,6 +17,9 @@ namespace Cluster.Cli.Backups.Scheduling;
 /// <param name="Timeout">How long a run may take. Zero means no limit.</param>
 internal sealed record BackupSchedule(BackupRepository Repository, RetentionPolicy Keep, TimeSpan Timeout)
 {
+    /// <summary>The hidden command below <c>cluster backup</c> that the job's container runs.</summary>
+    public const string Verb = "job";
+
     public const string JobName = "cluster-backup";
     public const string DefaultCron = "0 3 * * *";
 
@@ -73,7 +76,7 @@ internal sealed record BackupSchedule(BackupRepository Repository, RetentionPoli
                 .With(BackupRepository.AddressLabel, Repository.Address)
                 .With(BackupLabels.Keep, Keep.ToString())
                 .With(BackupLabels.Timeout, GoDuration.Format(Timeout)),
-            Container = fresh.Container with { Command = [BackupLabels.CliPath, "backup", BackupJobCommand.Verb] },
+            Container = fresh.Container with { Command = [BackupLabels.CliPath, "backup", Verb] },
         };
     }
 }

@@ -99,9 +99,9 @@ internal sealed class ImageSelection(DaemonConnection daemon, CliContext context
                 new PullImageRequest { Reference = image },
                 cancellationToken: ct
             );
-            await ImageTransferCommand.FollowAsync(context, daemon, call, isQuiet: true, ct);
+            await ImageProgress.FollowAsync(context, daemon, call, isQuiet: true, ct);
         }
-        catch (Exception e) when (!ct.IsCancellationRequested && CliCommand.Describe(e) is { } error)
+        catch (Exception e) when (!ct.IsCancellationRequested && ErrorText.Describe(e) is { } error)
         {
             if (isNeeded)
             {

@@ -23,7 +23,7 @@ internal sealed class Findings
         {
             await checkAsync();
         }
-        catch (Exception e) when (!ct.IsCancellationRequested && CliCommand.Describe(e) is { } failure)
+        catch (Exception e) when (!ct.IsCancellationRequested && ErrorText.Describe(e) is { } failure)
         {
             Obstacles.Add($"{subject}: {failure}");
         }

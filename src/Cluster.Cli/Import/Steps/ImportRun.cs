@@ -210,7 +210,7 @@ internal sealed class ImportRun(ImportSession session, ImportRecord record)
         {
             await runAsync();
         }
-        catch (Exception e) when (CliCommand.Describe(e) is { } failure)
+        catch (Exception e) when (ErrorText.Describe(e) is { } failure)
         {
             throw new CliException($"{failure}; {ResumeRules.Advice(_record)}");
         }

@@ -93,7 +93,7 @@ internal sealed class UndoRun(ImportSession session, ImportRecord record)
             await session.PrintAsync($"{record.Name}: starting the old services");
             await new OldServices(session.Hosts, record, session.Polling).StartAsync(ct);
         }
-        catch (Exception e) when (CliCommand.Describe(e) is { } failure)
+        catch (Exception e) when (ErrorText.Describe(e) is { } failure)
         {
             throw new CliException($"{failure}; {ResumeRules.Advice(undoing)}");
         }
@@ -105,7 +105,7 @@ internal sealed class UndoRun(ImportSession session, ImportRecord record)
         {
             await callAsync();
         }
-        catch (Exception e) when (!ct.IsCancellationRequested && CliCommand.Describe(e) is { } failure)
+        catch (Exception e) when (!ct.IsCancellationRequested && ErrorText.Describe(e) is { } failure)
         {
             _clusterFailure = session.Options.IsForced
                 ? failure
@@ -144,7 +144,7 @@ internal sealed class UndoRun(ImportSession session, ImportRecord record)
                     + $"such as {string.Join(", ", changes.Examples)}"
                 : "no changes so far";
         }
-        catch (Exception e) when (!ct.IsCancellationRequested && CliCommand.Describe(e) is { } failure)
+        catch (Exception e) when (!ct.IsCancellationRequested && ErrorText.Describe(e) is { } failure)
         {
             return $"its changes are unknown ({failure})";
         }

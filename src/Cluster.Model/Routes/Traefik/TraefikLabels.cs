@@ -6,7 +6,7 @@ namespace Cluster.Model.Routes.Traefik;
 /// </summary>
 internal sealed class TraefikLabels
 {
-    private const string Prefix = "traefik.";
+    private const string Prefix = RouteTable.TraefikPrefix;
 
     private static readonly string[] Sections =
         ["http.routers", "http.services", "http.middlewares", "tcp.routers", "tcp.services"];
@@ -22,7 +22,7 @@ internal sealed class TraefikLabels
         foreach (string section in Sections) _sections[section] = new(StringComparer.OrdinalIgnoreCase);
         foreach ((string label, string value) in labels.Items)
         {
-            if (!IsOwn(label)) continue;
+            if (!RouteTable.IsTraefikLabel(label)) continue;
             string key = label[Prefix.Length..];
             if (!TraefikLabelSchema.IsValid(key, value))
                 Problem ??= $"label {label} is not valid, and Traefik serves no router of a service with such a label";
@@ -67,8 +67,6 @@ internal sealed class TraefikLabels
         set => _sections[section] = value;
     }
 
-    public static bool AreOn(ServiceSpec spec) => Has(spec.Labels) || Has(spec.Container.Labels);
-
     public static bool IsTrue(string? value) => value?.Trim().ToLowerInvariant() is "true" or "1" or "t";
 
     /// <summary>Reads the value of a key that has options, such as <c>tls</c>: no value turns it on too.</summary>
@@ -85,9 +83,7 @@ internal sealed class TraefikLabels
     /// </summary>
     public static string LocalName(string name) => name.Split('@') is [var own, "docker" or "swarm"] ? own : name;
 
-    public static bool Has(Labels labels) => labels.Items.Keys.Any(IsOwn);
-
-    private static bool IsOwn(string label) => label.StartsWith(Prefix, StringComparison.OrdinalIgnoreCase);
+    public static bool Has(Labels labels) => labels.Items.Keys.Any(RouteTable.IsTraefikLabel);
 }
 
 /// <summary>A router, service or middleware, with the keys that follow its name.</summary>

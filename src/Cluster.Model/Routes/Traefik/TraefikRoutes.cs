@@ -19,7 +19,7 @@ internal sealed class TraefikRoutes
     public TraefikRoutes(IReadOnlyList<ServiceSpec> services, bool isExtended, TraefikFileLookup? files)
     {
         _isExtended = isExtended;
-        ServiceSpec[] labelled = [.. services.Where(TraefikLabels.AreOn)];
+        ServiceSpec[] labelled = [.. services.Where(RouteTable.HasTraefikLabels)];
         foreach (ServiceSpec service in services) _services[service] = ([], []);
         _instances = TraefikInstance.FindAll(services, isExtended, files);
         foreach (TraefikInstance traefik in _instances) ReadBehind(traefik, labelled, services);

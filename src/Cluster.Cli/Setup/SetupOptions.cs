@@ -1,0 +1,11 @@
+using Cluster.Cli.Ssh;
+
+namespace Cluster.Cli.Setup;
+
+/// <summary>What <c>node init</c> with SSH addresses and <c>node add</c> are asked to do.</summary>
+internal sealed record SetupOptions(
+    IReadOnlyList<NodeSettings> Nodes,
+    PackageSet? Packages,
+    bool OpensFirewall,
+    SudoPassword Sudo
+);

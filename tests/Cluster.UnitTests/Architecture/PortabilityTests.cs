@@ -15,7 +15,7 @@ public sealed partial class PortabilityTests
     private const BindingFlags AllDeclared =
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
-    private static readonly Assembly Cli = typeof(CliContext).Assembly;
+    private static readonly Assembly Cli = typeof(CliProgram).Assembly;
 
     [Fact]
     public void The_analyzer_covers_every_project_that_the_command_line_uses()

@@ -17,26 +17,31 @@ public sealed class ReferenceTests
         ["Rpc.Server"] = ["Rpc"],
         ["Api"] = ["Model", "Rpc"],
         ["Store"] = ["Model", "Api", "Raft"],
-        ["Control"] = ["Age", "Compose", "Model", "Raft", "Store"],
-        ["Compose"] = ["Model"],
+        ["Control"] = ["Age", "Compose", "Model", "Raft", "Store", "Traefik"],
+        ["Compose"] = ["Model", "Traefik"],
         ["Agent"] = ["Model", "Api", "Rpc", "Metrics"],
         ["Containers"] = ["Agent", "Model", "Rpc"],
         ["Volumes"] = ["Containers", "Agent", "Model"],
         ["Build"] = ["Containers", "Agent", "Model"],
         ["Network"] = ["Agent", "Model", "Api"],
-        ["Proxy"] = ["Agent", "Model", "Api", "Rpc.Server", "Metrics"],
-        ["Manager"] = ["Model", "Rpc", "Rpc.Server", "Api", "Raft", "Store", "Control", "Metrics"],
+        ["Proxy"] = ["Agent", "Model", "Api", "Rpc.Server", "Metrics", "Traefik"],
+        ["Manager"] = ["Model", "Rpc", "Rpc.Server", "Api", "Raft", "Store", "Control", "Metrics", "Traefik"],
         ["Node"] = ["Model", "Rpc", "Rpc.Server", "Api", "Metrics"],
         ["DockerFormat"] = ["Model", "Api"],
         ["DockerApi"] = ["Model", "Rpc", "Rpc.Server", "Api", "DockerFormat"],
-        ["Dashboard"] = ["Model", "Api", "Compose", "DockerFormat"],
+        ["Dashboard"] = ["Model", "Api", "Compose", "DockerFormat", "Traefik"],
         ["Dashboard.Server"] = ["Model", "Rpc", "Rpc.Server", "Api", "Dashboard"],
         ["Daemon"] =
         [
             "Node", "Manager", "Agent", "Containers", "Network", "DockerApi", "Dashboard.Server", "Model", "Api", "Rpc",
             "Rpc.Server", "Metrics", "Proxy", "Volumes", "Build",
         ],
-        ["Cli"] = ["Age", "Model", "Rpc", "Api", "Compose", "DockerFormat", "Dashboard"],
+        ["Traefik"] = ["Model"],
+        ["Client"] = ["Model", "Rpc", "Api", "DockerFormat", "Traefik"],
+        ["Backups"] = ["Age", "Model", "Api", "DockerFormat", "Client"],
+        ["Import"] = ["Model", "Api", "Compose", "DockerFormat", "Traefik", "Client", "Backups"],
+        ["Setup"] = ["Model", "Rpc", "Api", "Client"],
+        ["Cli"] = ["Age", "Model", "Rpc", "Api", "Compose", "DockerFormat", "Dashboard", "Client", "Backups", "Import", "Setup"],
     };
 
     /// <summary>What the simulator must run without: everything that does I/O.</summary>
@@ -78,6 +83,12 @@ public sealed class ReferenceTests
         IEnumerable<string> users = projects.Where(file => Sources.Read(file).Contains("\"DotNext.", StringComparison.Ordinal));
         Assert.Equal(["tests/Cluster.Benchmarks/Cluster.Benchmarks.csproj"], users);
     }
+
+    [Fact]
+    public void Only_the_programs_parse_flags() =>
+        Assert.DoesNotContain(
+            Sources.Projects.Except(["Cluster.Cli", "Cluster.Daemon"]),
+            project => Sources.Read($"src/{project}/{project}.csproj").Contains("System.CommandLine", StringComparison.Ordinal));
 
     [Theory]
     [InlineData("Cluster.Store")]

@@ -36,7 +36,7 @@ public sealed partial class TidinessTests
     [Fact]
     public void Native_calls_are_only_where_the_kernel_is_the_subject()
     {
-        AssertOnlyIn(["Cluster.Raft", "Cluster.Containers", "Cluster.Network", "Cluster.Daemon", "Cluster.Cli"], "*.cs", NativeCall());
+        AssertOnlyIn(["Cluster.Raft", "Cluster.Containers", "Cluster.Network", "Cluster.Daemon", "Cluster.Client"], "*.cs", NativeCall());
         IEnumerable<string> elsewhere = Sources.Files("src", "*.cs")
             .Where(file => NativeCall().IsMatch(Sources.Read(file)) && !file.Contains("/Interop/", StringComparison.Ordinal));
         Assert.Empty(elsewhere);

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using Cluster.Api.Storage;
 using Google.Protobuf;
 
-namespace Cluster.Cli.Backups;
+namespace Cluster.Backups;
 
 /// <summary>
 /// Checks a backup as its bytes stream by, and reports at the end whether it is complete and what it contains.

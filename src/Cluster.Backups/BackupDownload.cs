@@ -2,7 +2,7 @@ using Cluster.Age;
 using Cluster.Api.V1;
 using Grpc.Core;
 
-namespace Cluster.Cli.Backups;
+namespace Cluster.Backups;
 
 /// <summary>Fetches a backup from a manager, and checks and encrypts it as it streams by.</summary>
 internal static class BackupDownload

@@ -1,7 +1,7 @@
 using Cluster.Age;
 using Cluster.Api.Storage;
 
-namespace Cluster.Cli.Backups;
+namespace Cluster.Backups;
 
 /// <summary>Reads a backup file, encrypted or not, without a daemon. The plaintext is never written anywhere.</summary>
 internal sealed class BackupFile

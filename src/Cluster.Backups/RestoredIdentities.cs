@@ -1,6 +1,6 @@
 using Cluster.Api.V1;
 
-namespace Cluster.Cli.Identities;
+namespace Cluster.Backups;
 
 /// <summary>Tells the user what a restore means for identities, and offers to revoke all of them.</summary>
 internal static class RestoredIdentities

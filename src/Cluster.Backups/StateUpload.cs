@@ -1,7 +1,7 @@
 using Cluster.Api.V1;
 using Grpc.Core;
 
-namespace Cluster.Cli.Backups;
+namespace Cluster.Backups;
 
 /// <summary>Makes this machine the only manager of the cluster in a backup.</summary>
 internal static class StateUpload
@@ -45,7 +45,7 @@ internal static class StateUpload
             await context.Error.WriteLineAsync(EncryptionNote);
         }
 
-        await Identities.RestoredIdentities.ReportAsync(context, settings, response);
+        await RestoredIdentities.ReportAsync(context, settings, response);
         return response.ManagerAddress;
     }
 

@@ -7,6 +7,9 @@ global using Cluster.Api.Errors;
 global using Cluster.Cli.CommandLine;
 global using Cluster.Cli.Connection;
 global using Cluster.Cli.Output;
+global using Cluster.Client.CommandLine;
+global using Cluster.Client.Connection;
+global using Cluster.Client.Output;
 global using Cluster.DockerFormat;
 global using Cluster.Model.Parsing;
 // The API has a message of the same name.

@@ -2,7 +2,7 @@ using System.Text;
 using Cluster.Api.V1;
 using Cluster.Compose;
 using Cluster.Compose.Export;
-using Cluster.Model.Routes.Traefik;
+using Cluster.Traefik;
 using Grpc.Core;
 using PinnedImage = Cluster.Model.Specs.PinnedImage;
 using ServiceSpec = Cluster.Model.Specs.ServiceSpec;

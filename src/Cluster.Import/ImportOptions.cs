@@ -1,6 +1,6 @@
-using Cluster.Cli.Ssh;
+using Cluster.Client.Ssh;
 
-namespace Cluster.Cli.Import;
+namespace Cluster.Import;
 
 /// <summary>The arguments and flags of <see cref="ImportCommand"/>.</summary>
 /// <param name="Stacks">Empty selects all.</param>

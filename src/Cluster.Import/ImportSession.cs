@@ -1,8 +1,8 @@
-using Cluster.Cli.Import.Progress;
-using Cluster.Cli.Import.Source;
-using Cluster.Cli.Ssh;
+using Cluster.Client.Ssh;
+using Cluster.Import.Progress;
+using Cluster.Import.Source;
 
-namespace Cluster.Cli.Import;
+namespace Cluster.Import;
 
 /// <summary>What the parts of one command share: both sides, the journal, and the user.</summary>
 internal sealed record ImportSession(

@@ -1,10 +1,10 @@
-using Cluster.Cli.Import.Planning;
-using Cluster.Cli.Import.Progress;
-using Cluster.Cli.Import.Source;
-using Cluster.Cli.Import.Steps;
-using Cluster.Cli.Import.Translation;
+using Cluster.Import.Planning;
+using Cluster.Import.Progress;
+using Cluster.Import.Source;
+using Cluster.Import.Steps;
+using Cluster.Import.Translation;
 
-namespace Cluster.Cli.Import;
+namespace Cluster.Import;
 
 /// <summary>Decides from the journal which of the selected stacks to import, to resume or to undo.</summary>
 internal sealed class Importer(ImportSession session)

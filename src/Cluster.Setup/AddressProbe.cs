@@ -1,7 +1,7 @@
 using System.Net;
-using Cluster.Cli.Ssh;
+using Cluster.Client.Ssh;
 
-namespace Cluster.Cli.Setup;
+namespace Cluster.Setup;
 
 /// <summary>
 /// Tests at which addresses hosts reach each other, before anything is installed. It connects to sshd, whose port a

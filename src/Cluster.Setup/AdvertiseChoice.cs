@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Net;
 using System.Numerics;
 
-namespace Cluster.Cli.Setup;
+namespace Cluster.Setup;
 
 /// <summary>Decides at which of its addresses the other nodes reach a host.</summary>
 internal static class AdvertiseChoice

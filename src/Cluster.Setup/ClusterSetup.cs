@@ -1,10 +1,10 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Contexts;
-using Cluster.Cli.Nodes;
-using Cluster.Cli.Ssh;
+using Cluster.Client.Contexts;
+using Cluster.Client.Nodes;
+using Cluster.Client.Ssh;
 using Cluster.Model;
 
-namespace Cluster.Cli.Setup;
+namespace Cluster.Setup;
 
 /// <summary>
 /// <c>node init</c> with SSH addresses. It keeps no state: a repeated run asks the hosts how far the last one came.

@@ -1,9 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
 using Cluster.Api.V1;
-using Cluster.Cli.Ssh;
+using Cluster.Client.Ssh;
 
-namespace Cluster.Cli.Setup;
+namespace Cluster.Setup;
 
 /// <summary>The part of a setup that changes nothing. It adds what it finds to the problems.</summary>
 internal sealed class HostChecks(CliContext context, SshHosts ssh, SetupOptions options, HostProblems problems)

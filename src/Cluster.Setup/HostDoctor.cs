@@ -1,11 +1,11 @@
 using System.Text.Json;
 using Cluster.Api.V1;
-using Cluster.Cli.Doctor;
-using Cluster.Cli.Ssh;
+using Cluster.Client.Doctor;
+using Cluster.Client.Ssh;
 using Cluster.Model.Doctor;
 using Grpc.Core;
 
-namespace Cluster.Cli.Setup;
+namespace Cluster.Setup;
 
 /// <summary>The findings of <c>cluster doctor</c>, each with its node and its fix.</summary>
 internal sealed record DoctorFindings(IReadOnlyList<string> Failures, IReadOnlyList<string> Warnings);

@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Net;
-using Cluster.Cli.Ssh;
+using Cluster.Client.Ssh;
 using Cluster.Model.Doctor;
 
-namespace Cluster.Cli.Setup;
+namespace Cluster.Setup;
 
 /// <summary>An IPv4 address of a host.</summary>
 internal sealed record DeviceAddress(string Device, IPAddress Address, int PrefixLength);

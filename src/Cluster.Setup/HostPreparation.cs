@@ -1,6 +1,6 @@
-using Cluster.Cli.Ssh;
+using Cluster.Client.Ssh;
 
-namespace Cluster.Cli.Setup;
+namespace Cluster.Setup;
 
 /// <summary>Makes hosts ready to become nodes. Every step can be repeated.</summary>
 /// <param name="context">Shows the progress.</param>

@@ -1,7 +1,7 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Ssh;
+using Cluster.Client.Ssh;
 
-namespace Cluster.Cli.Setup;
+namespace Cluster.Setup;
 
 /// <summary>The flags of <c>node init</c> and <c>node join</c> for one host. Empty values mean the defaults.</summary>
 internal sealed record NodeSettings(SshAddress Address, string Name, string Advertise, string Listen, string DataPath);

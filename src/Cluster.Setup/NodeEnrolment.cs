@@ -1,8 +1,7 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Nodes;
-using Cluster.Cli.Ssh;
+using Cluster.Client.Ssh;
 
-namespace Cluster.Cli.Setup;
+namespace Cluster.Setup;
 
 /// <summary>Joins prepared hosts to a cluster, and checks the result. Tokens travel only inside gRPC calls.</summary>
 internal sealed class NodeEnrolment(CliContext context, ManagerPool managers)

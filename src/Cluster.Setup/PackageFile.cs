@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 
-namespace Cluster.Cli.Setup;
+namespace Cluster.Setup;
 
 /// <summary>A Debian package on this machine, known by its name <c>cluster_VERSION_ARCHITECTURE.deb</c>.</summary>
 internal sealed record PackageFile(string Location, PackageVersion Version, string Architecture)

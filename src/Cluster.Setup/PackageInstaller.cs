@@ -1,7 +1,7 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Ssh;
+using Cluster.Client.Ssh;
 
-namespace Cluster.Cli.Setup;
+namespace Cluster.Setup;
 
 /// <summary>Copies a package to a host, installs it with apt, and sees that its daemon runs.</summary>
 internal static class PackageInstaller

@@ -1,4 +1,4 @@
-namespace Cluster.Cli.Setup;
+namespace Cluster.Setup;
 
 /// <summary>The packages of one version, at most one for each architecture.</summary>
 internal sealed class PackageSet

@@ -1,6 +1,6 @@
 using Cluster.Model;
 
-namespace Cluster.Cli.Setup;
+namespace Cluster.Setup;
 
 /// <summary>A version such as <c>0.2.0+20261229101500.g1a2b3c4d</c>: the release, then the build.</summary>
 internal sealed record PackageVersion(Version Release, string Text)

@@ -1,6 +1,6 @@
-using Cluster.Cli.Ssh;
+using Cluster.Client.Ssh;
 
-namespace Cluster.Cli.Setup;
+namespace Cluster.Setup;
 
 /// <summary>Reads a flag that has one value for all hosts, values for single hosts, or both: <c>eth1,b=192.0.2.7</c>.</summary>
 internal static class PerHostValue

@@ -1,6 +1,6 @@
-using Cluster.Cli.Ssh;
+using Cluster.Client.Ssh;
 
-namespace Cluster.Cli.Setup;
+namespace Cluster.Setup;
 
 /// <summary>What <c>node init</c> with SSH addresses and <c>node add</c> are asked to do.</summary>
 internal sealed record SetupOptions(

@@ -2,7 +2,7 @@ using Cluster.Api.V1;
 using Cluster.Model.Addresses;
 using Cluster.Model.Validation;
 
-namespace Cluster.Cli.Setup;
+namespace Cluster.Setup;
 
 /// <summary>Decides what a setup may do with its hosts.</summary>
 internal static class SetupRules

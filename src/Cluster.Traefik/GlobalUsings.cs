@@ -1,6 +1,8 @@
 // Namespaces that nearly every file of this project uses.
+global using Cluster.Model;
 global using Cluster.Model.Ids;
 global using Cluster.Model.Objects;
+global using Cluster.Model.Routes;
 global using Cluster.Model.Specs;
 global using Cluster.Model.States;
 global using Cluster.Model.Time;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 
-namespace Cluster.Model.Routes.Traefik;
+namespace Cluster.Traefik;
 
 /// <summary>Rewrites a regular expression of Go, and replacements for it, so that they mean the same in .NET.</summary>
 public sealed partial class GoPattern

@@ -1,4 +1,4 @@
-namespace Cluster.Model.Routes.Traefik;
+namespace Cluster.Traefik;
 
 /// <summary>A route of one router, whose final form depends on the other routes of the cluster.</summary>
 internal sealed record LabelRoute(RouteSpec Spec)

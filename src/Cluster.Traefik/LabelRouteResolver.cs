@@ -1,4 +1,4 @@
-namespace Cluster.Model.Routes.Traefik;
+namespace Cluster.Traefik;
 
 /// <summary>Fits each route from labels to all other routes, so that none bypasses the guard of another.</summary>
 /// <param name="fromLabels">All routes from labels.</param>

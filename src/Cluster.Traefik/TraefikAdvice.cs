@@ -1,4 +1,4 @@
-namespace Cluster.Model.Routes.Traefik;
+namespace Cluster.Traefik;
 
 /// <summary>Names the settings of a Traefik that clients would miss, and what replaces them.</summary>
 internal static class TraefikAdvice
@@ -35,7 +35,7 @@ internal static class TraefikAdvice
             IEnumerable<string> peers = entry
                 .ListOf("forwardedheaders.trustedips")
                 .Concat(entry.ListOf("proxyprotocol.trustedips"));
-            foreach (string problem in peers.Select(Edge.PeerList.FindProblem).OfType<string>())
+            foreach (string problem in peers.Select(Model.Routes.Edge.PeerList.FindProblem).OfType<string>())
             {
                 yield return $"an entry in trustedIPs of entry point {entry.Name} has no effect: {problem}";
             }

@@ -1,4 +1,4 @@
-namespace Cluster.Model.Routes.Traefik;
+namespace Cluster.Traefik;
 
 /// <summary>Reads Traefik's static configuration from the arguments, the environment or a file of its container.</summary>
 internal sealed class TraefikArguments

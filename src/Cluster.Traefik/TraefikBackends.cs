@@ -1,6 +1,6 @@
 using Cluster.Model.Routes.Middlewares;
 
-namespace Cluster.Model.Routes.Traefik;
+namespace Cluster.Traefik;
 
 /// <summary>The tasks behind a Traefik service.</summary>
 /// <param name="Service">Has the tasks.</param>

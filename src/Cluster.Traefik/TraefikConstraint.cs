@@ -1,4 +1,4 @@
-namespace Cluster.Model.Routes.Traefik;
+namespace Cluster.Traefik;
 
 /// <summary>Evaluates a provider's <c>constraints</c>, such as <c>Label(`zone`, `public`)</c>.</summary>
 internal sealed class TraefikConstraint(TraefikScanner scanner, Labels labels, TraefikPatterns patterns)

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Cluster.Model.Templates;
 
-namespace Cluster.Model.Routes.Traefik;
+namespace Cluster.Traefik;
 
 /// <summary>Renders a provider's <c>defaultRule</c>, with those of Traefik's template functions that are common there.</summary>
 internal static class TraefikDefaultRule

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Cluster.Model.Routes.Traefik;
+namespace Cluster.Traefik;
 
 /// <summary>A port on which Traefik listens, and what it applies to all routers there.</summary>
 internal sealed record TraefikEntryPoint(string Name)

@@ -1,4 +1,4 @@
-namespace Cluster.Model.Routes.Traefik;
+namespace Cluster.Traefik;
 
 /// <summary>
 /// Decides whether a router answers on port 80, on port 443, or on neither. That is exact for a Traefik with known

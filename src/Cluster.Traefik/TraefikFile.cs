@@ -1,4 +1,4 @@
-namespace Cluster.Model.Routes.Traefik;
+namespace Cluster.Traefik;
 
 /// <summary>A config or secret of a Traefik service. Never printed.</summary>
 public sealed record TraefikFile(string Text)

@@ -1,4 +1,4 @@
-namespace Cluster.Model.Routes.Traefik;
+namespace Cluster.Traefik;
 
 /// <summary>Traefik's dynamic configuration from files. Its objects look like those of labels, and are named <c>NAME@file</c>.</summary>
 internal sealed class TraefikFileProvider

@@ -1,4 +1,4 @@
-namespace Cluster.Model.Routes.Traefik;
+namespace Cluster.Traefik;
 
 /// <summary>The files in a Traefik container. Managers can read configs and secrets, but no mount and no image.</summary>
 internal sealed class TraefikFileSystem(ContainerSpec container, TraefikFileLookup? lookup)

@@ -1,4 +1,4 @@
-namespace Cluster.Model.Routes.Traefik;
+namespace Cluster.Traefik;
 
 /// <summary>What the name of an image tells about Traefik. It accepts any text, also from a spec that is not valid.</summary>
 internal sealed class TraefikImage(string reference)

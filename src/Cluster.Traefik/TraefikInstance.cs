@@ -1,4 +1,4 @@
-namespace Cluster.Model.Routes.Traefik;
+namespace Cluster.Traefik;
 
 /// <summary>The static configuration of one Traefik service, as far as it decides who reaches a site.</summary>
 internal sealed class TraefikInstance

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Cluster.Model.Routes.Traefik;
+namespace Cluster.Traefik;
 
 /// <summary>
 /// Finds misspelled labels. Traefik drops all routers of a service that has one, and the label may have been a guard.

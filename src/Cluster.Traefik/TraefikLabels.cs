@@ -1,4 +1,4 @@
-namespace Cluster.Model.Routes.Traefik;
+namespace Cluster.Traefik;
 
 /// <summary>
 /// The Traefik labels of one service, sorted into routers, services and middlewares. Traefik ignores the case of keys,
@@ -73,7 +73,7 @@ internal sealed class TraefikLabels
     public static bool EnablesSection(string value) => value.ToLowerInvariant() is "" or "true";
 
     /// <summary>A number without a unit counts seconds.</summary>
-    public static Result<TimeSpan> ParseDuration(string text) => Parsing.GoDuration.Parse(text.All(char.IsAsciiDigit) ? text + "s" : text);
+    public static Result<TimeSpan> ParseDuration(string text) => Model.Parsing.GoDuration.Parse(text.All(char.IsAsciiDigit) ? text + "s" : text);
 
     public static string[] ListOf(string? value) =>
         value?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? [];

@@ -1,7 +1,7 @@
 using Cluster.Model.Routes.Middlewares;
-using Cluster.Model.Routes.Traefik.Steps;
+using Cluster.Traefik.Steps;
 
-namespace Cluster.Model.Routes.Traefik;
+namespace Cluster.Traefik;
 
 /// <summary>
 /// Applies Traefik's middlewares to a route. Anything that is not understood is an error, which closes the route,

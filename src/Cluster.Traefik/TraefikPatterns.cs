@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Cluster.Model.Routes.Traefik;
+namespace Cluster.Traefik;
 
 /// <summary>
 /// Evaluates Traefik's regular expressions. It does not backtrack, so it needs no timeout, and all managers get the

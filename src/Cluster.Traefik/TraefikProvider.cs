@@ -1,4 +1,4 @@
-namespace Cluster.Model.Routes.Traefik;
+namespace Cluster.Traefik;
 
 /// <summary>Traefik's Docker or Swarm provider, which decides whose labels count.</summary>
 internal sealed record TraefikProvider

@@ -1,4 +1,4 @@
-namespace Cluster.Model.Routes.Traefik;
+namespace Cluster.Traefik;
 
 /// <summary>Builds a cluster's <see cref="RouteTable"/> from its native routes and Traefik's labels. Pure.</summary>
 public static class TraefikRouteTable

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-namespace Cluster.Model.Routes.Traefik;
+namespace Cluster.Traefik;
 
 /// <summary>
 /// Turns one HTTP router into routes. A router with something that is not understood is never served without it.
@@ -307,7 +307,7 @@ internal sealed class TraefikRouter
         return route.Protects()
             ? route with
             {
-                Middlewares = [.. route.Middlewares, new Middlewares.AllowList()],
+                Middlewares = [.. route.Middlewares, new Model.Routes.Middlewares.AllowList()],
             }
             : ClusterError.Invalid("it routes to noop@internal without a redirect");
     }

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Cluster.Model.Routes.Traefik;
+namespace Cluster.Traefik;
 
 /// <summary>
 /// Turns the Traefik labels of all services into routes, under the static configuration of their Traefik. A request
@@ -30,7 +30,7 @@ internal sealed class TraefikRoutes
             _patterns);
     }
 
-    public ValueList<Edge.EntryPointTrust> Trust => TraefikTrust.Of(_instances);
+    public ValueList<Model.Routes.Edge.EntryPointTrust> Trust => TraefikTrust.Of(_instances);
 
     public IEnumerable<string> SecretUsers => _instances.SelectMany(static traefik => traefik.Files?.SecretUsers ?? []).Distinct();
 

@@ -1,6 +1,6 @@
-using Cluster.Model.Routes.Traefik.Rules;
+using Cluster.Traefik.Rules;
 
-namespace Cluster.Model.Routes.Traefik;
+namespace Cluster.Traefik;
 
 /// <summary>
 /// Reads a router's rule as a list of alternatives, each a host, a path and a condition. A part that is not understood

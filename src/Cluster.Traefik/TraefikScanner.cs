@@ -1,4 +1,4 @@
-namespace Cluster.Model.Routes.Traefik;
+namespace Cluster.Traefik;
 
 /// <summary>Reads the tokens of a rule or a constraint: operators, and calls such as <c>Host(`a.org`)</c>.</summary>
 internal sealed class TraefikScanner(string text)

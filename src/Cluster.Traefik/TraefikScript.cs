@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Cluster.Model.Routes.Traefik;
+namespace Cluster.Traefik;
 
 /// <summary>Finds Traefik's arguments in a start script that does no more than export credentials and prepare files.</summary>
 internal static partial class TraefikScript

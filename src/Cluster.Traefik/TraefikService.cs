@@ -1,7 +1,7 @@
 using System.Globalization;
 using Cluster.Model.Specs;
 
-namespace Cluster.Model.Routes.Traefik;
+namespace Cluster.Traefik;
 
 /// <summary>Recognizes the Traefik of a stack, whose ports the nodes need once the cluster reads Traefik's labels.</summary>
 public static class TraefikService

@@ -1,4 +1,4 @@
-namespace Cluster.Model.Routes.Traefik;
+namespace Cluster.Traefik;
 
 /// <summary>The labels of a service or of its containers, which one provider of a Traefik may read.</summary>
 internal sealed record TraefikSource(ServiceSpec Service, TraefikLabels Labels, TraefikProvider Provider)
@@ -80,7 +80,7 @@ internal sealed record TraefikSource(ServiceSpec Service, TraefikLabels Labels, 
     /// <summary>Returns the routers of the file provider, as if they were labels of the Traefik service.</summary>
     public static TraefikSource OfFiles(TraefikInstance traefik)
     {
-        TraefikLabels labels = new(Specs.Labels.Empty);
+        TraefikLabels labels = new(Model.Specs.Labels.Empty);
         foreach (string section in (string[])["http.routers", "http.services", "http.middlewares", "tcp.routers"])
         {
             labels[section] = traefik.FileProvider[section];

@@ -1,4 +1,4 @@
-namespace Cluster.Model.Routes.Traefik;
+namespace Cluster.Traefik;
 
 /// <summary>Turns a TCP router that takes all connections of its entry points into <c>tcp:</c> routes.</summary>
 internal static class TraefikTcpPorts

@@ -1,6 +1,6 @@
 using Cluster.Model.Routes.Edge;
 
-namespace Cluster.Model.Routes.Traefik;
+namespace Cluster.Traefik;
 
 /// <summary>Reads the <c>trustedIPs</c> of Traefik's entry points.</summary>
 internal static class TraefikTrust

@@ -1,6 +1,6 @@
-using Cluster.Model.Routes.Traefik.Rules;
+using Cluster.Traefik.Rules;
 
-namespace Cluster.Model.Routes.Traefik;
+namespace Cluster.Traefik;
 
 /// <summary>What a Traefik service tells about the labels that Traefik 2 and 3 read differently.</summary>
 /// <param name="IsThird">Whether the image is known to be Traefik 3.</param>

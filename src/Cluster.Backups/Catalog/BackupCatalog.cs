@@ -1,7 +1,7 @@
-using Cluster.Cli.Volumes.Backups;
+using Cluster.Backups.Volumes;
 using Cluster.Model.Volumes;
 
-namespace Cluster.Cli.Backups.Catalog;
+namespace Cluster.Backups.Catalog;
 
 /// <summary>The cluster backups in a repository: which one to restore, and which have expired. Pure.</summary>
 /// <param name="snapshots">All snapshots of the repository.</param>

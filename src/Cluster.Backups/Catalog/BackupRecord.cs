@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace Cluster.Cli.Backups.Catalog;
+namespace Cluster.Backups.Catalog;
 
 /// <summary>What belongs to one cluster backup. A run writes it to the repository last, as JSON.</summary>
 /// <param name="Format">The version of this layout.</param>

@@ -1,8 +1,8 @@
 using System.Globalization;
-using Cluster.Cli.Volumes.Backups;
+using Cluster.Backups.Volumes;
 using Cluster.Model.Volumes;
 
-namespace Cluster.Cli.Backups.Catalog;
+namespace Cluster.Backups.Catalog;
 
 /// <summary>
 /// The restic snapshots of one run, which share its id as a tag. The state is written first and the record last, so a

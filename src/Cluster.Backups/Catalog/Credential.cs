@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
-using Cluster.Cli.Volumes.Backups;
+using Cluster.Backups.Volumes;
 using Cluster.Model.Volumes;
 
-namespace Cluster.Cli.Backups.Catalog;
+namespace Cluster.Backups.Catalog;
 
 /// <summary>One of the things that open a repository.</summary>
 /// <param name="File">The name under which a job gets it as a secret.</param>

@@ -2,7 +2,7 @@ using Cluster.Api.V1;
 using Google.Protobuf;
 using Grpc.Core;
 
-namespace Cluster.Cli.Backups.Catalog;
+namespace Cluster.Backups.Catalog;
 
 /// <summary>Stores the credentials of a repository as secrets, through which jobs get them.</summary>
 internal sealed class CredentialSecrets(DaemonConnection daemon)

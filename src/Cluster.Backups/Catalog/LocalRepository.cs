@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using System.Text;
-using Cluster.Cli.Volumes.Backups;
+using Cluster.Backups.Volumes;
 using Cluster.Model.Volumes;
 
-namespace Cluster.Cli.Backups.Catalog;
+namespace Cluster.Backups.Catalog;
 
 /// <summary>
 /// Works on a repository with this machine's restic, so it needs no cluster. The credentials are in a private

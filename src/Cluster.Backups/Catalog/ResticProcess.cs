@@ -1,7 +1,8 @@
 using System.Diagnostics;
-using Cluster.Cli.Volumes.Backups;
+using Cluster.Backups.Volumes;
+using Cluster.Client;
 
-namespace Cluster.Cli.Backups.Catalog;
+namespace Cluster.Backups.Catalog;
 
 /// <summary>Runs restic once on this machine.</summary>
 internal static class ResticProcess

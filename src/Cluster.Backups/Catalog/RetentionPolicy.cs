@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 
-namespace Cluster.Cli.Backups.Catalog;
+namespace Cluster.Backups.Catalog;
 
 /// <summary>
 /// Selects the backups to keep, as restic's <c>--keep</c> options do: for each period, the newest backup of the last

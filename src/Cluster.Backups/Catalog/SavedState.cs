@@ -9,7 +9,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using VolumeClaim = Cluster.Model.Volumes.VolumeClaim;
 
-namespace Cluster.Cli.Backups.Catalog;
+namespace Cluster.Backups.Catalog;
 
 /// <summary>
 /// The cluster state of a backup, with the records that say what else belongs to the backup. It has all keys and

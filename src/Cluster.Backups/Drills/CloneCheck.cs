@@ -1,11 +1,11 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Clones;
-using Cluster.Cli.Ssh;
-using Cluster.Cli.Stacks;
-using Cluster.Cli.Tasks;
+using Cluster.Client.Clones;
+using Cluster.Client.Ssh;
+using Cluster.Client.Stacks;
+using Cluster.Client.Tasks;
 using Cluster.Model.Objects;
 
-namespace Cluster.Cli.Backups.Drills;
+namespace Cluster.Backups.Drills;
 
 /// <summary>Fills one clone, starts it, and checks it. Failures are <see cref="CliException"/>s.</summary>
 internal sealed class CloneCheck(

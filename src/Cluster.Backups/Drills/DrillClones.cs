@@ -1,8 +1,8 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Clones;
+using Cluster.Client.Clones;
 using Cluster.Model.Objects;
 
-namespace Cluster.Cli.Backups.Drills;
+namespace Cluster.Backups.Drills;
 
 /// <summary>
 /// Creates and removes the clones of one drill. Their TTL is a lease that the drill renews, so the managers remove the

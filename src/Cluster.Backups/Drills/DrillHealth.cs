@@ -1,10 +1,10 @@
-using Cluster.Cli.Explanations;
+using Cluster.Client.Explanations;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.States;
 using Cluster.Model.Time;
 
-namespace Cluster.Cli.Backups.Drills;
+namespace Cluster.Backups.Drills;
 
 /// <summary>
 /// Waits until all services of a clone are healthy at once. Unlike in a deployment, tasks may fail meanwhile: many

@@ -1,10 +1,10 @@
-using Cluster.Cli.Backups.Scheduling;
-using Cluster.Cli.Volumes.Backups;
+using Cluster.Backups.Scheduling;
+using Cluster.Backups.Volumes;
 using Cluster.Model.Backups;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 
-namespace Cluster.Cli.Backups.Drills;
+namespace Cluster.Backups.Drills;
 
 /// <summary>
 /// Stores each drill as a job that runs <c>cluster backup drill-job</c> on a manager. The job of a drill by hand has no

@@ -1,6 +1,6 @@
-using Cluster.Cli.Backups.Catalog;
-using Cluster.Cli.Backups.Restoring;
-using Cluster.Cli.Backups.Scheduling;
+using Cluster.Backups.Catalog;
+using Cluster.Backups.Restoring;
+using Cluster.Backups.Scheduling;
 using Cluster.Model.Csi;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
@@ -8,7 +8,7 @@ using Cluster.Model.Specs;
 using Cluster.Model.States;
 using Cluster.Model.Validation;
 
-namespace Cluster.Cli.Backups.Drills;
+namespace Cluster.Backups.Drills;
 
 /// <summary>What one clone of a drill gets from the backup, where its volumes go, and what it cannot show. Pure.</summary>
 internal sealed class DrillPlan

@@ -1,12 +1,12 @@
-using Cluster.Cli.Backups.Catalog;
-using Cluster.Cli.Backups.Restoring;
-using Cluster.Cli.Backups.Scheduling;
-using Cluster.Cli.Clones;
-using Cluster.Cli.Volumes.Backups;
+using Cluster.Backups.Catalog;
+using Cluster.Backups.Restoring;
+using Cluster.Backups.Scheduling;
+using Cluster.Backups.Volumes;
+using Cluster.Client.Clones;
 using Cluster.Model.Backups;
 using Cluster.Model.Objects;
 
-namespace Cluster.Cli.Backups.Drills;
+namespace Cluster.Backups.Drills;
 
 /// <summary>One run of a drill: reads a backup, and checks its clones one at a time. A failure does not stop the others.</summary>
 internal sealed class DrillRun(DaemonConnection daemon, CliContext context, ServiceRecord job, DrillSettings settings)

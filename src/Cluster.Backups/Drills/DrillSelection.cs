@@ -1,10 +1,10 @@
-using Cluster.Cli.Backups.Catalog;
+using Cluster.Backups.Catalog;
 using Cluster.Model.Backups;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 
-namespace Cluster.Cli.Backups.Drills;
+namespace Cluster.Backups.Drills;
 
 /// <summary>The services that a drill's settings name in a state. A service outside stacks counts as a stack. Pure.</summary>
 /// <param name="Groups">One for each clone, sorted by name.</param>

@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Cluster.Model.Specs;
 
-namespace Cluster.Cli.Backups.Drills;
+namespace Cluster.Backups.Drills;
 
 /// <summary>What a drill checks. Its job has this as JSON in its only argument, so it is a stored format.</summary>
 /// <param name="Stacks">Stacks, and services outside stacks. Empty means all.</param>

@@ -1,9 +1,9 @@
 using System.Formats.Tar;
-using Cluster.Cli.Backups.Catalog;
-using Cluster.Cli.Backups.Restoring;
+using Cluster.Backups.Catalog;
+using Cluster.Backups.Restoring;
 using Cluster.Model.Objects;
 
-namespace Cluster.Cli.Backups.Drills;
+namespace Cluster.Backups.Drills;
 
 /// <summary>Chooses the backup of a drill, and reads all of it except the volumes.</summary>
 internal static class DrillSource

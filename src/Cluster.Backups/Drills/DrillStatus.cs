@@ -3,7 +3,7 @@ using Cluster.Model.Objects;
 using Cluster.Model.States;
 using Cluster.Model.Time;
 
-namespace Cluster.Cli.Backups.Drills;
+namespace Cluster.Backups.Drills;
 
 /// <summary>Prints a drill for <c>backup status</c>. No field has the name of one of the backup, which scripts look for.</summary>
 internal static class DrillStatus

@@ -1,11 +1,11 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Backups.Catalog;
-using Cluster.Cli.Backups.Restoring;
-using Cluster.Cli.Clones;
-using Cluster.Cli.Volumes;
-using Cluster.Cli.Volumes.Backups;
+using Cluster.Backups.Catalog;
+using Cluster.Backups.Restoring;
+using Cluster.Backups.Volumes;
+using Cluster.Client.Clones;
+using Cluster.Client.Volumes;
 
-namespace Cluster.Cli.Backups.Drills;
+namespace Cluster.Backups.Drills;
 
 /// <summary>Restores volumes of a backup into a clone. Each download is a new container, with an empty cache.</summary>
 internal sealed class DrillVolumes(

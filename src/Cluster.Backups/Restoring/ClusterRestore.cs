@@ -1,14 +1,13 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Backups.Catalog;
-using Cluster.Cli.Backups.Scheduling;
-using Cluster.Cli.Volumes;
-using Cluster.Cli.Volumes.Backups;
+using Cluster.Backups.Catalog;
+using Cluster.Backups.Volumes;
+using Cluster.Client.Volumes;
 using Cluster.Model.Backups;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using PendingRestore = Cluster.Model.Backups.PendingRestore;
 
-namespace Cluster.Cli.Backups.Restoring;
+namespace Cluster.Backups.Restoring;
 
 /// <summary>
 /// Brings a cluster back from a repository on new machines. The restored state holds all tasks until the volumes are
@@ -39,7 +38,7 @@ internal sealed class ClusterRestore(
 
         if (begun is null)
         {
-            options.Node.RevokeIdentities = await Identities.RestoredIdentities.DecideAsync(
+            options.Node.RevokeIdentities = await RestoredIdentities.DecideAsync(
                 context,
                 options.RevokesIdentities,
                 ct

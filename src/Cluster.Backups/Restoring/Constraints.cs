@@ -2,7 +2,7 @@ using Cluster.Model.Objects;
 using Cluster.Model.Placement;
 using Cluster.Model.Specs;
 
-namespace Cluster.Cli.Backups.Restoring;
+namespace Cluster.Backups.Restoring;
 
 /// <summary>Checks placement constraints against new nodes, and replaces the old nodes that they name. Pure.</summary>
 internal static class Constraints

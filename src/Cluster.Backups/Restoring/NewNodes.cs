@@ -1,10 +1,10 @@
 using System.Runtime.InteropServices;
-using Cluster.Cli.Backups.Catalog;
+using Cluster.Backups.Catalog;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 
-namespace Cluster.Cli.Backups.Restoring;
+namespace Cluster.Backups.Restoring;
 
 /// <summary>Finds the nodes that a restore uses: it waits for them, or imagines them for a dry run.</summary>
 internal sealed class NewNodes(DaemonConnection daemon, CliContext context, SavedState state, RestoreOptions options)

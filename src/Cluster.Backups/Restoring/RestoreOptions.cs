@@ -1,7 +1,7 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Backups.Catalog;
+using Cluster.Backups.Catalog;
 
-namespace Cluster.Cli.Backups.Restoring;
+namespace Cluster.Backups.Restoring;
 
 /// <summary>What the user has asked of a restore from a repository.</summary>
 internal sealed record RestoreOptions

@@ -1,9 +1,9 @@
-using Cluster.Cli.Backups.Catalog;
+using Cluster.Backups.Catalog;
 using Cluster.Model.Backups;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 
-namespace Cluster.Cli.Backups.Restoring;
+namespace Cluster.Backups.Restoring;
 
 /// <summary>A volume of the backup, and the name of the node that gets it.</summary>
 internal sealed record VolumePlacement(SavedVolume Volume, string Node);

@@ -1,8 +1,8 @@
-using Cluster.Cli.Backups.Catalog;
-using Cluster.Cli.Volumes.Backups;
+using Cluster.Backups.Catalog;
+using Cluster.Backups.Volumes;
 using Cluster.Model.Objects;
 
-namespace Cluster.Cli.Backups.Restoring;
+namespace Cluster.Backups.Restoring;
 
 /// <summary>Prints what a backup contains, and how it fits the new nodes.</summary>
 internal sealed class RestoreReport(CliContext context, RestoreSource source)

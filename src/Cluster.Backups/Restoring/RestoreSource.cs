@@ -1,9 +1,9 @@
-using Cluster.Cli.Backups.Catalog;
-using Cluster.Cli.Volumes.Backups;
+using Cluster.Backups.Catalog;
+using Cluster.Backups.Volumes;
 using Cluster.Model.Backups;
 using Cluster.Model.Time;
 
-namespace Cluster.Cli.Backups.Restoring;
+namespace Cluster.Backups.Restoring;
 
 /// <summary>A backup that has been read and checked against the user's flags, before anything is changed.</summary>
 /// <param name="Backup">Its snapshots.</param>

@@ -3,7 +3,7 @@ using Cluster.Model.Objects;
 using Grpc.Core;
 using PendingRestore = Cluster.Model.Backups.PendingRestore;
 
-namespace Cluster.Cli.Backups.Restoring;
+namespace Cluster.Backups.Restoring;
 
 /// <summary>Reads and changes the cluster that is being restored. Every change can be repeated.</summary>
 internal sealed class RestoredCluster(DaemonConnection daemon, CliContext context)

@@ -1,11 +1,11 @@
-using Cluster.Cli.Backups.Catalog;
-using Cluster.Cli.Explanations;
+using Cluster.Backups.Catalog;
+using Cluster.Client.Explanations;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.States;
 using Cluster.Model.Time;
 
-namespace Cluster.Cli.Backups.Restoring;
+namespace Cluster.Backups.Restoring;
 
 /// <summary>Waits until the services that ran at the time of the backup run again.</summary>
 internal sealed class ServiceRevival(

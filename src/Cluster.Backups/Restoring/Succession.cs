@@ -1,9 +1,9 @@
-using Cluster.Cli.Backups.Catalog;
+using Cluster.Backups.Catalog;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 
-namespace Cluster.Cli.Backups.Restoring;
+namespace Cluster.Backups.Restoring;
 
 /// <summary>A node of the backup, and the new node that gets its volumes and labels.</summary>
 /// <param name="Old">The node of the backup.</param>

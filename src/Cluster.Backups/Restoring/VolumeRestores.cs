@@ -1,13 +1,13 @@
 using System.Collections.Concurrent;
 using Cluster.Api.V1;
-using Cluster.Cli.Backups.Catalog;
-using Cluster.Cli.Volumes;
-using Cluster.Cli.Volumes.Backups;
+using Cluster.Backups.Catalog;
+using Cluster.Backups.Volumes;
+using Cluster.Client.Volumes;
 using Cluster.Model.Backups;
 using PendingRestore = Cluster.Model.Backups.PendingRestore;
 using VolumeSnapshotNames = Cluster.Model.Volumes.VolumeSnapshotNames;
 
-namespace Cluster.Cli.Backups.Restoring;
+namespace Cluster.Backups.Restoring;
 
 /// <summary>
 /// Restores the volumes of a plan, and points the claims of their services at them. A volume appears only when it is

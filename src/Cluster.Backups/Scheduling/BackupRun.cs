@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
-using Cluster.Cli.Backups.Catalog;
-using Cluster.Cli.Volumes.Backups;
+using Cluster.Backups.Catalog;
+using Cluster.Backups.Volumes;
 
-namespace Cluster.Cli.Backups.Scheduling;
+namespace Cluster.Backups.Scheduling;
 
 /// <summary>
 /// Makes one cluster backup: the state, the images and volumes that this state needs, and last the record. A part that

@@ -1,12 +1,12 @@
-using Cluster.Cli.Backups.Catalog;
-using Cluster.Cli.Volumes.Backups;
+using Cluster.Backups.Catalog;
+using Cluster.Backups.Volumes;
 using Cluster.Model.Backups;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 using Cluster.Model.Volumes;
 
-namespace Cluster.Cli.Backups.Scheduling;
+namespace Cluster.Backups.Scheduling;
 
 /// <summary>
 /// The settings of scheduled cluster backups. They are stored as an ordinary job that runs <c>cluster backup job</c>

@@ -1,11 +1,11 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Backups.Catalog;
-using Cluster.Cli.Images;
+using Cluster.Backups.Catalog;
+using Cluster.Client.Images;
 using Cluster.Model.Objects;
 using Cluster.Model.Volumes;
 using Grpc.Core;
 
-namespace Cluster.Cli.Backups.Scheduling;
+namespace Cluster.Backups.Scheduling;
 
 /// <summary>
 /// Gathers on this manager the images that exist in no registry: those that services and their revisions use, wherever

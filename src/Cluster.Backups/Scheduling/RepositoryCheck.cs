@@ -1,11 +1,11 @@
-using Cluster.Cli.Backups.Catalog;
-using Cluster.Cli.Volumes.Backups;
+using Cluster.Backups.Catalog;
+using Cluster.Backups.Volumes;
 using Cluster.Model.Backups;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.Volumes;
 
-namespace Cluster.Cli.Backups.Scheduling;
+namespace Cluster.Backups.Scheduling;
 
 /// <summary>
 /// Tries a repository from each node that a backup needs: the managers, and the nodes with volumes. The first manager

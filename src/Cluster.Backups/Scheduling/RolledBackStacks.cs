@@ -1,7 +1,7 @@
-using Cluster.Cli.Backups.Catalog;
+using Cluster.Backups.Catalog;
 using Cluster.Model.Objects;
 
-namespace Cluster.Cli.Backups.Scheduling;
+namespace Cluster.Backups.Scheduling;
 
 /// <summary>
 /// Finds the stacks whose rollback with data overlaps a backup. Their saved volumes may fit neither each other nor the

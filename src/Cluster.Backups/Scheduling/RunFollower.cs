@@ -1,9 +1,9 @@
-using Cluster.Cli.Volumes.Backups;
+using Cluster.Backups.Volumes;
 using Cluster.Model.Objects;
 using Cluster.Model.States;
 using Grpc.Core;
 
-namespace Cluster.Cli.Backups.Scheduling;
+namespace Cluster.Backups.Scheduling;
 
 /// <summary>Follows a run of a job whose container runs <c>cluster</c>, as if the command ran here.</summary>
 /// <param name="daemon">Any manager.</param>

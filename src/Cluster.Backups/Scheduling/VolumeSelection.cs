@@ -1,13 +1,13 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Backups.Catalog;
-using Cluster.Cli.Volumes;
+using Cluster.Backups.Catalog;
+using Cluster.Client.Volumes;
 using Cluster.Model.Backups;
 using Cluster.Model.Objects;
 using Cluster.Model.States;
 using Cluster.Model.Volumes;
 using VolumeClaim = Cluster.Model.Volumes.VolumeClaim;
 
-namespace Cluster.Cli.Backups.Scheduling;
+namespace Cluster.Backups.Scheduling;
 
 /// <summary>A volume that belongs in a backup.</summary>
 /// <param name="Volume">The volume, without a snapshot.</param>

@@ -1,4 +1,4 @@
-namespace Cluster.Cli.Volumes.Backups;
+namespace Cluster.Backups.Volumes;
 
 /// <summary>Chooses the backup to restore. One name may have backups of several volumes, of which one may be empty.</summary>
 internal static class BackupChoice

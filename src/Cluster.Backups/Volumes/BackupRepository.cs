@@ -3,7 +3,7 @@ using Cluster.Model.Specs;
 using Cluster.Model.States;
 using Cluster.Model.Volumes;
 
-namespace Cluster.Cli.Volumes.Backups;
+namespace Cluster.Backups.Volumes;
 
 /// <summary>A repository of restic, and the jobs that work on it. Each volume is a host in it, with one path.</summary>
 /// <param name="Address">A directory of the node, nfs://SERVER/EXPORT, s3:URL, or sftp:USER@SERVER:/PATH.</param>

@@ -1,6 +1,6 @@
 using Cluster.Model.Volumes;
 
-namespace Cluster.Cli.Volumes.Backups;
+namespace Cluster.Backups.Volumes;
 
 /// <summary>How a job backs up a volume.</summary>
 internal sealed record BackupSettings

@@ -1,4 +1,4 @@
-namespace Cluster.Cli.Volumes.Backups;
+namespace Cluster.Backups.Volumes;
 
 /// <summary>Prints how far a restore is, at most every few seconds.</summary>
 internal sealed class DownloadProgress(CliContext context, string volume, long? totalBytes)

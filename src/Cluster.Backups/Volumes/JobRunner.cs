@@ -7,7 +7,7 @@ using Grpc.Core;
 using ServiceSpec = Cluster.Model.Specs.ServiceSpec;
 using TaskState = Cluster.Model.States.TaskState;
 
-namespace Cluster.Cli.Volumes.Backups;
+namespace Cluster.Backups.Volumes;
 
 /// <summary>Runs the jobs of <see cref="BackupRepository"/> in the cluster.</summary>
 internal sealed class JobRunner(DaemonConnection daemon, CliContext context)

@@ -1,9 +1,10 @@
 using System.Text.RegularExpressions;
+using Cluster.Client.Volumes;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 using Cluster.Model.Volumes;
 
-namespace Cluster.Cli.Volumes.Backups;
+namespace Cluster.Backups.Volumes;
 
 /// <summary>
 /// Works on a repository through jobs of the cluster. Where a method takes a node id, null lets the scheduler choose.

@@ -4,7 +4,7 @@ using Cluster.Model.Volumes;
 using Grpc.Core;
 using ServiceSpec = Cluster.Model.Specs.ServiceSpec;
 
-namespace Cluster.Cli.Volumes.Backups;
+namespace Cluster.Backups.Volumes;
 
 /// <summary>
 /// Runs jobs that may have to create their repository. Two that did so at once would damage it. In a mounted

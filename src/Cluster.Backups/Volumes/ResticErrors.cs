@@ -1,6 +1,6 @@
 using Cluster.Model.Validation;
 
-namespace Cluster.Cli.Volumes.Backups;
+namespace Cluster.Backups.Volumes;
 
 /// <summary>Makes one readable line of what restic prints when it fails.</summary>
 internal static class ResticErrors

@@ -1,4 +1,5 @@
 using Cluster.Api.V1;
+using Cluster.Client.Volumes;
 using Cluster.Model.Objects;
 using Cluster.Model.Placement;
 using Cluster.Model.Volumes;
@@ -6,7 +7,7 @@ using HeldVolumeKind = Cluster.Model.Volumes.HeldVolumeKind;
 using NodeAvailability = Cluster.Model.States.NodeAvailability;
 using VolumeClaim = Cluster.Api.V1.VolumeClaim;
 
-namespace Cluster.Cli.Volumes.Backups;
+namespace Cluster.Backups.Volumes;
 
 /// <summary>Knows where a volume is and where services expect it, and chooses the node on which to restore it.</summary>
 /// <param name="volume">The volume's name.</param>

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using Cluster.Model.Volumes;
 
-namespace Cluster.Cli.Volumes.Backups;
+namespace Cluster.Backups.Volumes;
 
 /// <summary>The server of an SFTP repository, in either of restic's notations.</summary>
 internal sealed partial record SftpAddress(string User, string Host, int Port)

@@ -1,7 +1,8 @@
 using Cluster.Api.V1;
+using Cluster.Client.Volumes;
 using Cluster.Model.Volumes;
 
-namespace Cluster.Cli.Volumes.Backups;
+namespace Cluster.Backups.Volumes;
 
 /// <summary>
 /// A hidden directory on a node that is filled with a backup, and then becomes a volume by one rename. The node deletes

@@ -3,7 +3,7 @@ using System.Text.Json;
 using Cluster.Model.Time;
 using Cluster.Model.Volumes;
 
-namespace Cluster.Cli.Volumes.Backups;
+namespace Cluster.Backups.Volumes;
 
 /// <summary>A backup in a repository. restic calls it a snapshot, and its volume a host.</summary>
 internal sealed record VolumeBackup(string Id, string Volume, DateTimeOffset TakenAt, IReadOnlyList<string> Tags)

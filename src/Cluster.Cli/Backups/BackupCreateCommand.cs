@@ -1,4 +1,5 @@
 using Cluster.Age;
+using Cluster.Backups;
 
 namespace Cluster.Cli.Backups;
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Cluster.Api.Storage;
+using Cluster.Backups;
 using Cluster.Model.Time;
 
 namespace Cluster.Cli.Backups;

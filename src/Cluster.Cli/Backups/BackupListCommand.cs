@@ -1,6 +1,6 @@
-using Cluster.Cli.Backups.Catalog;
-using Cluster.Cli.Backups.Scheduling;
-using Cluster.Cli.Volumes.Backups;
+using Cluster.Backups.Catalog;
+using Cluster.Backups.Scheduling;
+using Cluster.Backups.Volumes;
 using Cluster.Model.Objects;
 
 namespace Cluster.Cli.Backups;

@@ -1,7 +1,8 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Backups.Catalog;
+using Cluster.Backups;
+using Cluster.Backups.Catalog;
+using Cluster.Backups.Restoring;
 using Cluster.Cli.Backups.Restoring;
-using Cluster.Cli.Identities;
 using Cluster.Cli.Nodes;
 
 namespace Cluster.Cli.Backups;

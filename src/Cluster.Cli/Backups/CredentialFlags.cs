@@ -1,4 +1,4 @@
-using Cluster.Cli.Backups.Catalog;
+using Cluster.Backups.Catalog;
 
 namespace Cluster.Cli.Backups;
 

@@ -1,5 +1,5 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Build.Transfer;
+using Cluster.Client.Build.Transfer;
 using Cluster.Rpc;
 using Google.Protobuf;
 using Grpc.Core;

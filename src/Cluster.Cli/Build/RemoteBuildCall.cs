@@ -1,6 +1,8 @@
 using Cluster.Api.V1;
 using Cluster.Cli.Build.Transfer;
-using BuildStream = Cluster.Cli.Build.Transfer.TurnTakingCall<
+using Cluster.Client.Build.Transfer;
+using BuildStream = Cluster.Client.Build.Transfer.TurnTakingCall<
+
     Cluster.Api.V1.BuildImageRequest,
     Cluster.Api.V1.BuildImageResponse
 >;

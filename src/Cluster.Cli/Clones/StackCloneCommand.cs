@@ -1,6 +1,8 @@
 using Cluster.Api.V1;
 using Cluster.Cli.Stacks;
 using Cluster.Cli.Stacks.Snapshots;
+using Cluster.Client.Clones;
+using Cluster.Client.Stacks;
 using Cluster.Compose;
 using Grpc.Core;
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Cluster.Cli.Terminals;
+using Cluster.Client;
 
 namespace Cluster.Cli.CommandLine;
 

@@ -1,8 +1,8 @@
 using System.Collections.Frozen;
 using Cluster.Api.V1;
 using Cluster.Cli.Containers;
-using Cluster.Cli.Contexts;
 using Cluster.Cli.Networks;
+using Cluster.Client.Contexts;
 using Cluster.Model.Ids;
 using Cluster.Model.Naming;
 using Grpc.Core;

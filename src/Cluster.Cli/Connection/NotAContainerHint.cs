@@ -1,4 +1,4 @@
-using Cluster.Cli.Stacks;
+using Cluster.Client.Stacks;
 
 namespace Cluster.Cli.Connection;
 

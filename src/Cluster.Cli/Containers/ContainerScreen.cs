@@ -1,6 +1,6 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Tasks;
 using Cluster.Cli.Terminals;
+using Cluster.Client.Tasks;
 using Grpc.Core;
 
 namespace Cluster.Cli.Containers;

@@ -1,6 +1,6 @@
 using Cluster.Api.V1;
 using Cluster.Cli.Live;
-using Cluster.Cli.Tasks;
+using Cluster.Client.Tasks;
 
 namespace Cluster.Cli.Containers;
 

@@ -1,6 +1,6 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Images;
 using Cluster.Cli.Terminals;
+using Cluster.Client.Images;
 using Cluster.Model.Validation;
 using Grpc.Core;
 using StandaloneSpec = Cluster.Model.Specs.StandaloneSpec;

@@ -1,4 +1,6 @@
 using Cluster.Cli.Ssh;
+using Cluster.Client.Contexts;
+using Cluster.Client.Ssh;
 
 namespace Cluster.Cli.Contexts;
 

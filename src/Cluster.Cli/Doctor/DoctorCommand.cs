@@ -1,4 +1,5 @@
 using Cluster.Api.V1;
+using Cluster.Client.Doctor;
 using Cluster.Model.Doctor;
 using Grpc.Core;
 

@@ -1,10 +1,12 @@
 using System.Globalization;
 using Cluster.Api.V1;
-using Cluster.Cli.Nodes;
 using Cluster.Cli.Problems;
 using Cluster.Cli.Scaling;
-using Cluster.Cli.Services;
-using Cluster.Cli.Stacks;
+using Cluster.Client.Explanations;
+using Cluster.Client.Nodes;
+using Cluster.Client.Services;
+using Cluster.Client.Stacks;
+using Cluster.Client.Volumes;
 using Cluster.Model.Objects;
 using Cluster.Model.Time;
 using Cluster.Model.Volumes;
@@ -91,7 +93,7 @@ internal sealed class ExplainCommand : CliCommand
         foreach (string line in await ScalingReport.TellAsync(daemon, service, Context.Time, ct))
             await Output.WriteLineAsync("  " + line);
         foreach (string port in (await ClosedPorts.ReadAsync(daemon, [service], ct)).Describe(service)) await Output.WriteLineAsync("  " + port);
-        foreach (string line in await Volumes.VolumeMoves.DescribeAsync(daemon, service, now: null, ct))
+        foreach (string line in await VolumeMoves.DescribeAsync(daemon, service, now: null, ct))
             await Output.WriteLineAsync("  " + line);
         foreach (string line in await Images.ImageCopyReport.DescribeAsync(daemon, service.Spec, ct)) await Output.WriteLineAsync("  " + line);
         await WriteAsync(daemon, troubles, ct);

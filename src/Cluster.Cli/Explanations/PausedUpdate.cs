@@ -1,4 +1,4 @@
-using Cluster.Cli.Stacks;
+using Cluster.Client.Stacks;
 using Cluster.Model.Objects;
 using Grpc.Core;
 using UpdateState = Cluster.Model.States.UpdateState;

@@ -1,3 +1,4 @@
+using Cluster.Client.Explanations;
 using Cluster.Model.Placement;
 using Cluster.Model.Specs;
 using Cluster.Model.Volumes;

@@ -1,3 +1,4 @@
+using Cluster.Client.Explanations;
 using Cluster.Model.Objects;
 using Cluster.Model.States;
 

@@ -1,6 +1,5 @@
 using Cluster.Api.V1;
 using Cluster.Cli.Revisions;
-using Cluster.Cli.Stacks;
 using Grpc.Core;
 
 namespace Cluster.Cli.Explanations;

@@ -1,5 +1,6 @@
 using Cluster.Api.Roles;
 using Cluster.Cli.Stacks;
+using Cluster.Client.Stacks;
 using Cluster.Compose;
 using Cluster.Compose.Build;
 using Cluster.Model.Git;

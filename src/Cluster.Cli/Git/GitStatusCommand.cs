@@ -1,4 +1,4 @@
-using Cluster.Cli.Stacks;
+using Cluster.Client.Stacks;
 using Cluster.Model.Git;
 using Cluster.Model.Specs;
 using Cluster.Model.Time;

@@ -1,5 +1,5 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Stacks;
+using Cluster.Client.Stacks;
 
 namespace Cluster.Cli.Git;
 

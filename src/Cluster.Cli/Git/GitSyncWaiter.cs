@@ -1,4 +1,5 @@
 using Cluster.Cli.Stacks;
+using Cluster.Client.Stacks;
 using Cluster.Model.Git;
 using Cluster.Model.Time;
 using Grpc.Core;

@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using Cluster.Cli.Stacks;
+using Cluster.Client.Stacks;
 using Cluster.Model.Git;
 using Grpc.Core;
 

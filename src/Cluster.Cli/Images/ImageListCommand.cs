@@ -1,4 +1,5 @@
 using Cluster.Api.V1;
+using Cluster.Client.Images;
 using Cluster.Model.Time;
 
 namespace Cluster.Cli.Images;

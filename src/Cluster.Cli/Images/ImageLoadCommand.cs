@@ -1,3 +1,5 @@
+using Cluster.Client.Images;
+
 namespace Cluster.Cli.Images;
 
 /// <summary><c>image load</c>: imports an archive into the images of this machine, or of a manager of a context.</summary>

@@ -1,4 +1,5 @@
 using Cluster.Api.V1;
+using Cluster.Client.Images;
 using Grpc.Core;
 
 namespace Cluster.Cli.Images;

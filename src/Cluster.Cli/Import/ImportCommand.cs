@@ -1,6 +1,8 @@
-using Cluster.Cli.Import.Progress;
-using Cluster.Cli.Import.Source;
 using Cluster.Cli.Ssh;
+using Cluster.Client.Ssh;
+using Cluster.Import;
+using Cluster.Import.Progress;
+using Cluster.Import.Source;
 
 namespace Cluster.Cli.Import;
 

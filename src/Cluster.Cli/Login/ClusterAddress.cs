@@ -1,6 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
-using Cluster.Cli.Contexts;
+using Cluster.Client.Contexts;
 using Cluster.Model.Login;
 
 namespace Cluster.Cli.Login;

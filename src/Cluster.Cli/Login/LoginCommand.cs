@@ -1,7 +1,8 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Cluster.Api.V1;
-using Cluster.Cli.Contexts;
+using Cluster.Client.Contexts;
+using Cluster.Client.Login;
 using Cluster.Model.Login;
 using Google.Protobuf;
 using Grpc.Core;

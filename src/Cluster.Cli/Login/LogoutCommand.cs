@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
-using Cluster.Cli.Contexts;
+using Cluster.Client.Contexts;
+using Cluster.Client.Login;
 using Grpc.Core;
 
 namespace Cluster.Cli.Login;

@@ -1,4 +1,6 @@
 using Cluster.Cli.Ssh;
+using Cluster.Client.Ssh;
+using Cluster.Setup.Maintenance;
 
 namespace Cluster.Cli.Maintenance;
 

@@ -1,6 +1,7 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Setup;
-using Cluster.Cli.Ssh;
+using Cluster.Client.Ssh;
+using Cluster.Setup;
+using Cluster.Setup.Maintenance;
 
 namespace Cluster.Cli.Maintenance;
 

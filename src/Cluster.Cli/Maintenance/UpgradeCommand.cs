@@ -1,9 +1,12 @@
 using System.Globalization;
 using Cluster.Age;
 using Cluster.Api.V1;
+using Cluster.Backups;
 using Cluster.Cli.Backups;
-using Cluster.Cli.Setup;
 using Cluster.Cli.Ssh;
+using Cluster.Client.Ssh;
+using Cluster.Setup;
+using Cluster.Setup.Maintenance;
 
 namespace Cluster.Cli.Maintenance;
 

@@ -1,4 +1,5 @@
 using Cluster.Api.V1;
+using Cluster.Setup.Maintenance;
 
 namespace Cluster.Cli.Nodes;
 
@@ -48,7 +49,7 @@ internal static class LostLabels
     }
 
     private static IEnumerable<KeyValuePair<string, string>> UserLabelsOf(Node node) =>
-        node.Spec.Labels.Where(static label => label.Key != Maintenance.RebootMark.Label);
+        node.Spec.Labels.Where(static label => label.Key != RebootMark.Label);
 
     private static string CommandFor(string node, IEnumerable<KeyValuePair<string, string>> labels)
     {

@@ -1,5 +1,7 @@
 using Cluster.Api.V1;
 using Cluster.Cli.Tasks;
+using Cluster.Client.Doctor;
+using Cluster.Client.Nodes;
 using Cluster.Model.Objects;
 using Cluster.Model.Volumes;
 using Grpc.Core;
@@ -45,7 +47,7 @@ internal sealed class NodeListCommand : CliCommand
         if (flags.GetValue(_quiet) || !ListFormat.IsTable(flags.GetValue(_format))) return;
         await Output.FlushAsync(ct);
         foreach (string note in LostLabels.AfterJoin(nodes)) await Context.Error.WriteLineAsync(note);
-        foreach (string note in Doctor.HostWarnings.OfObstructed(nodes)) await Context.Error.WriteLineAsync(note);
+        foreach (string note in HostWarnings.OfObstructed(nodes)) await Context.Error.WriteLineAsync(note);
     }
 
     private static bool IsWanted(NodeRecord node, ListFilter filter) =>

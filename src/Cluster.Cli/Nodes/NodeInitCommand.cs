@@ -2,6 +2,9 @@ using System.Globalization;
 using Cluster.Api.V1;
 using Cluster.Cli.Certificates;
 using Cluster.Cli.Setup;
+using Cluster.Client.Doctor;
+using Cluster.Client.Nodes;
+using Cluster.Setup;
 
 namespace Cluster.Cli.Nodes;
 
@@ -67,7 +70,7 @@ internal sealed class NodeInitCommand : CliCommand
         if (await _ssh.TryRunAsync(Context, flags, request, ct)) return;
         if (request.ForceNewCluster) RefuseOthers(flags);
         if (spec.EncryptTraffic) await Encryption.EncryptionSupport.RequireAsync(daemon, ct);
-        await Doctor.HostWarnings.WriteAsync(Context, daemon, ct);
+        await HostWarnings.WriteAsync(Context, daemon, ct);
         InitResponse response = await daemon.CallAsync(() => daemon.Node.InitAsync(request, cancellationToken: ct));
         if (request.ForceNewCluster)
         {

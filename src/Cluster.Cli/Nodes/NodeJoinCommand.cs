@@ -1,4 +1,5 @@
 using Cluster.Api.V1;
+using Cluster.Client.Doctor;
 using Cluster.Model.Tokens;
 
 namespace Cluster.Cli.Nodes;
@@ -41,7 +42,7 @@ internal sealed class NodeJoinCommand : CliCommand
             DataPathAddress = flags.GetValue(_dataPath) ?? "",
             Availability = NodeText.ParseAvailability(flags.GetValue(_availability)),
         };
-        await Doctor.HostWarnings.WriteAsync(Context, daemon, ct);
+        await HostWarnings.WriteAsync(Context, daemon, ct);
         JoinResponse response = await daemon.CallAsync(() => daemon.Node.JoinAsync(request, cancellationToken: ct));
         await Output.WriteLineAsync(
             $"This node ({response.NodeId}) joined the cluster as a {(response.Role == NodeRole.Manager ? "manager" : "worker")}.");

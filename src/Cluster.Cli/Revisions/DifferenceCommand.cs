@@ -1,4 +1,4 @@
-using Cluster.Cli.Stacks;
+using Cluster.Client.Stacks;
 using Cluster.Model.Objects;
 
 namespace Cluster.Cli.Revisions;

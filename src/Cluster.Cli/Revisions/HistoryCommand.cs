@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Cluster.Cli.Stacks;
+using Cluster.Client.Stacks;
 using Cluster.DockerFormat.Events;
 using Cluster.Model.Scaling;
 using Cluster.Model.Time;

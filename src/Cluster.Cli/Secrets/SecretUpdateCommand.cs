@@ -1,10 +1,10 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Services;
+using Cluster.Client.Services;
 using Cluster.Model.Objects;
 using Cluster.Model.Validation;
 using Google.Protobuf;
-using SecretKind = Cluster.Model.States.SecretKind;
 using HotReload = Cluster.Model.Specs.HotReload;
+using SecretKind = Cluster.Model.States.SecretKind;
 
 namespace Cluster.Cli.Secrets;
 

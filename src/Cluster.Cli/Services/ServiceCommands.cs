@@ -1,6 +1,8 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Explanations;
 using Cluster.Cli.Tasks;
+using Cluster.Client.Explanations;
+using Cluster.Client.Services;
+using Cluster.Client.Volumes;
 using Cluster.Model.Objects;
 
 namespace Cluster.Cli.Services;
@@ -141,7 +143,7 @@ internal sealed class ServiceTasksCommand : TaskListCommand
         foreach (ServiceRecord service in tasks.Select(static task => task.Item1)
             .DistinctBy(static service => service.Id))
         {
-            foreach (string line in await Volumes.VolumeMoves.DescribeAsync(
+            foreach (string line in await VolumeMoves.DescribeAsync(
                 daemon, service, Context.Time.GetUtcNow(), ct))
                 await Context.Error.WriteLineAsync(line);
         }

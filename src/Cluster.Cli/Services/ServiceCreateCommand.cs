@@ -1,6 +1,7 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Routes;
 using Cluster.Cli.Services.Flags;
+using Cluster.Client.Routes;
+using Cluster.Client.Services;
 using Cluster.Model.Naming;
 using Cluster.Model.Specs;
 using Cluster.Model.Validation;

@@ -1,6 +1,8 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Stacks;
+using Cluster.Client.Services;
+using Cluster.Client.Stacks;
 using Grpc.Core;
+using LogStream = Cluster.Client.Services.LogStream;
 
 namespace Cluster.Cli.Services;
 

@@ -1,5 +1,7 @@
 using System.Globalization;
 using Cluster.Api.V1;
+using Cluster.Client.Services;
+using Cluster.Client.Volumes;
 
 namespace Cluster.Cli.Services;
 
@@ -67,8 +69,8 @@ internal sealed class ServiceRebalanceCommand : CliCommand
             foreach (TaskMove move in plan.Moves.Where(static move => move.Volumes.Count > 0))
             {
                 ListManagedVolumesRequest named = new() { Name = move.Volumes[0], Node = move.FromNode };
-                foreach (ManagedVolumeState state in await Volumes.VolumeMoves.ListAsync(daemon, named, ending) ?? [])
-                    await Volumes.VolumeMoves.WaitAsync(daemon, Context, state.Volume, move.ToNode, ending);
+                foreach (ManagedVolumeState state in await VolumeMoves.ListAsync(daemon, named, ending) ?? [])
+                    await VolumeMoves.WaitAsync(daemon, Context, state.Volume, move.ToNode, ending);
             }
         }
     }

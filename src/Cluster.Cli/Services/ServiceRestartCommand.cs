@@ -1,4 +1,5 @@
 using Cluster.Api.V1;
+using Cluster.Client.Services;
 
 namespace Cluster.Cli.Services;
 

@@ -1,5 +1,6 @@
 using Cluster.Api.V1;
 using Cluster.Cli.Revisions;
+using Cluster.Client.Services;
 
 namespace Cluster.Cli.Services;
 

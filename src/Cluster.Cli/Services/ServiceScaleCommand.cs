@@ -1,5 +1,6 @@
 using System.Globalization;
 using Cluster.Api.V1;
+using Cluster.Client.Services;
 
 namespace Cluster.Cli.Services;
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Cluster.Client.Services;
 using Cluster.Model.Objects;
 using Cluster.Model.Routes;
 using Cluster.Model.Scaling;

@@ -1,7 +1,8 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Contexts;
 using Cluster.Cli.Nodes;
-using Cluster.Cli.Ssh;
+using Cluster.Client.Contexts;
+using Cluster.Client.Ssh;
+using Cluster.Setup;
 
 namespace Cluster.Cli.Setup;
 

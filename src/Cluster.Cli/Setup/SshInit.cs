@@ -1,6 +1,8 @@
 using System.CommandLine.Parsing;
 using Cluster.Api.V1;
 using Cluster.Cli.Ssh;
+using Cluster.Client.Ssh;
+using Cluster.Setup;
 
 namespace Cluster.Cli.Setup;
 

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Text;
+using Cluster.Client.Ssh;
 
 namespace Cluster.Cli.Ssh;
 

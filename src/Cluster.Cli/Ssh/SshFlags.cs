@@ -1,3 +1,5 @@
+using Cluster.Client.Ssh;
+
 namespace Cluster.Cli.Ssh;
 
 /// <summary>The flags of commands that work on hosts through SSH.</summary>

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Cluster.Cli.Services;
+using Cluster.Client.Services;
 using Cluster.Model.States;
 
 namespace Cluster.Cli.Stacks;

@@ -1,4 +1,5 @@
 using Cluster.Api.V1;
+using Cluster.Client.Stacks;
 using Cluster.Compose.Export;
 
 namespace Cluster.Cli.Stacks;

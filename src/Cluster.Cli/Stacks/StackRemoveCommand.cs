@@ -1,4 +1,6 @@
 using Cluster.Api.V1;
+using Cluster.Client.Clones;
+using Cluster.Client.Stacks;
 
 namespace Cluster.Cli.Stacks;
 
@@ -37,7 +39,7 @@ internal sealed class StackRemoveCommand : CliCommand
 
         Task WaitUntilGoneAsync(Stack stack, CancellationToken ending) => stack.CloneInfo is null
             ? Removal.WaitUntilGoneAsync(Context, () => daemon.GetStackAsync(stack.Id, ending), ending)
-            : Clones.CloneRemoval.WaitAsync(Context, daemon, stack, ending);
+            : CloneRemoval.WaitAsync(Context, daemon, stack, ending);
 
         async Task WaitAsync(CancellationToken ending)
         {

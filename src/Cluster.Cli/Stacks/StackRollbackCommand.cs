@@ -1,6 +1,7 @@
 using Cluster.Api.V1;
 using Cluster.Cli.Revisions;
 using Cluster.Cli.Stacks.Snapshots;
+using Cluster.Client.Stacks;
 
 namespace Cluster.Cli.Stacks;
 

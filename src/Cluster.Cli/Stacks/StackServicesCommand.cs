@@ -1,4 +1,5 @@
 using Cluster.Cli.Services;
+using Cluster.Client.Stacks;
 
 namespace Cluster.Cli.Stacks;
 

@@ -1,6 +1,7 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Explanations;
 using Cluster.Cli.Tasks;
+using Cluster.Client.Explanations;
+using Cluster.Client.Stacks;
 using Cluster.Model.Objects;
 
 namespace Cluster.Cli.Stacks;

@@ -1,4 +1,5 @@
 using Cluster.Api.V1;
+using Cluster.Client.Tasks;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 

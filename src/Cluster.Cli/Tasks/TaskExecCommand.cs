@@ -2,6 +2,7 @@ using Cluster.Api.V1;
 using Cluster.Cli.Containers;
 using Cluster.Cli.Services.Flags;
 using Cluster.Cli.Terminals;
+using Cluster.Client.Tasks;
 
 namespace Cluster.Cli.Tasks;
 

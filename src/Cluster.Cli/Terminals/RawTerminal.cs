@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
+using Cluster.Client;
 using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Cli.Terminals;

@@ -1,6 +1,7 @@
 using System.Runtime.Versioning;
 using System.Text;
-using static Cluster.Cli.Interop;
+using Cluster.Client;
+using static Cluster.Client.Interop;
 
 namespace Cluster.Cli.Terminals;
 

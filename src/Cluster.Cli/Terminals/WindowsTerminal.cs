@@ -1,5 +1,6 @@
 using System.Runtime.Versioning;
-using static Cluster.Cli.Interop;
+using Cluster.Client;
+using static Cluster.Client.Interop;
 
 namespace Cluster.Cli.Terminals;
 

@@ -1,5 +1,6 @@
 using Cluster.Api.V1;
 using Cluster.Cli.Containers.Copying;
+using Cluster.Client.Volumes;
 using Cluster.Rpc;
 
 namespace Cluster.Cli.Volumes;

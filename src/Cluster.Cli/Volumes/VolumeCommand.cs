@@ -1,3 +1,5 @@
+using Cluster.Client.Volumes;
+
 namespace Cluster.Cli.Volumes;
 
 /// <summary>A command for a volume on any node.</summary>

@@ -1,5 +1,6 @@
 using Cluster.Api.V1;
 using Cluster.Cli.Csi;
+using Cluster.Client.Volumes;
 using Cluster.DockerFormat.Csi;
 using Cluster.DockerFormat.Volumes;
 using Labels = Cluster.Model.Specs.Labels;

@@ -1,6 +1,7 @@
 using Cluster.Api.Codec;
 using Cluster.Api.V1;
 using Cluster.Cli.Csi;
+using Cluster.Client.Volumes;
 using Cluster.Model.Specs;
 using Cluster.Model.Volumes;
 using Labels = Cluster.Model.Specs.Labels;

@@ -1,5 +1,6 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Services;
+using Cluster.Client.Services;
+using Cluster.Client.Volumes;
 using Grpc.Core;
 
 namespace Cluster.Cli.Volumes;

@@ -1,5 +1,6 @@
 using Cluster.Api.V1;
 using Cluster.Cli.Csi;
+using Cluster.Client.Volumes;
 using Cluster.Model.Volumes;
 
 namespace Cluster.Cli.Volumes;

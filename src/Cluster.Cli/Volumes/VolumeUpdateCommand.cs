@@ -1,5 +1,6 @@
 using Cluster.Api.V1;
 using Cluster.Cli.Csi;
+using Cluster.Client.Volumes;
 using CopyPolicy = Cluster.Model.Volumes.CopyPolicy;
 using SizeLimit = Cluster.Model.Volumes.SizeLimit;
 

@@ -1,4 +1,5 @@
 using Cluster.Api.V1;
+using Cluster.Client.Volumes;
 using Cluster.Model.Volumes;
 using Grpc.Core;
 

@@ -1,10 +1,10 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Stacks;
-using Cluster.Cli.Volumes;
+using Cluster.Client.Stacks;
+using Cluster.Client.Volumes;
 using Cluster.Model.Clones;
 using Grpc.Core;
 
-namespace Cluster.Cli.Clones;
+namespace Cluster.Client.Clones;
 
 /// <summary>Removes clones, now or later.</summary>
 internal static class CloneRemoval

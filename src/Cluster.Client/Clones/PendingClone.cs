@@ -2,7 +2,7 @@ using Cluster.Api.V1;
 using Cluster.Model.Clones;
 using Grpc.Core;
 
-namespace Cluster.Cli.Clones;
+namespace Cluster.Client.Clones;
 
 /// <summary>A clone that has its record and its TTL, but no services yet. Its creator fills the volumes, and starts it.</summary>
 internal sealed class PendingClone(DaemonConnection daemon, CreateCloneRequest request, CreateCloneResponse created)

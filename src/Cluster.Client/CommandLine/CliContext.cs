@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using Cluster.Model.Ids;
 using Cluster.Model.Validation;
 
-namespace Cluster.Cli.CommandLine;
+namespace Cluster.Client.CommandLine;
 
 /// <summary>A command's access to the outside world. Tests supply their own.</summary>
 internal sealed class CliContext

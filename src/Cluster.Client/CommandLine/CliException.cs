@@ -1,6 +1,6 @@
 using Cluster.Model;
 
-namespace Cluster.Cli.CommandLine;
+namespace Cluster.Client.CommandLine;
 
 /// <summary>Ends a command with one line that says what was rejected, why, and what to do.</summary>
 /// <param name="message">The line.</param>

@@ -1,4 +1,4 @@
-namespace Cluster.Cli.CommandLine;
+namespace Cluster.Client.CommandLine;
 
 /// <summary>Asks for confirmation before removing objects that the user did not name.</summary>
 internal static class Confirmation

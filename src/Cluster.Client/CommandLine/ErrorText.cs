@@ -1,6 +1,6 @@
 using Grpc.Core;
 
-namespace Cluster.Cli.CommandLine;
+namespace Cluster.Client.CommandLine;
 
 /// <summary>Turns an expected failure into one line for the user.</summary>
 internal static class ErrorText

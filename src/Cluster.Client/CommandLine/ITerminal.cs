@@ -1,4 +1,4 @@
-namespace Cluster.Cli.CommandLine;
+namespace Cluster.Client.CommandLine;
 
 /// <summary>A terminal handed to a remote program, which gets every key unchanged and does its own echoing.</summary>
 internal interface ITerminal : IDisposable

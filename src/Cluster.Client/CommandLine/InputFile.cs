@@ -1,4 +1,4 @@
-namespace Cluster.Cli.CommandLine;
+namespace Cluster.Client.CommandLine;
 
 /// <summary>A file that an argument names, or standard input for <c>-</c>.</summary>
 internal static class InputFile

@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 
-namespace Cluster.Cli.CommandLine;
+namespace Cluster.Client.CommandLine;
 
 /// <summary>Starts a program of this machine with pipes for its input, output and errors.</summary>
 internal static class PipedProcess

@@ -1,6 +1,6 @@
 using Grpc.Core;
 
-namespace Cluster.Cli.CommandLine;
+namespace Cluster.Client.CommandLine;
 
 /// <summary>
 /// Limits how long a command waits for work that the cluster continues anyway: until it is done, <c>--timeout</c>

@@ -1,13 +1,13 @@
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using Cluster.Api.V1;
-using Cluster.Cli.Contexts;
-using Cluster.Cli.Ssh;
+using Cluster.Client.Contexts;
+using Cluster.Client.Ssh;
 using Cluster.Model.Certificates;
 using Cluster.Rpc;
 using Grpc.Core;
 
-namespace Cluster.Cli.Connection;
+namespace Cluster.Client.Connection;
 
 /// <summary>A connection to the services of the local daemon or a remote manager.</summary>
 internal sealed class DaemonConnection : ClusterConnection

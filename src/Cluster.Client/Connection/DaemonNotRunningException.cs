@@ -1,4 +1,4 @@
-namespace Cluster.Cli.Connection;
+namespace Cluster.Client.Connection;
 
 /// <summary>clusterd is installed on this machine, but nothing listens at its socket.</summary>
 internal sealed class DaemonNotRunningException(string socket)

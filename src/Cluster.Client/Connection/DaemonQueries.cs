@@ -2,7 +2,7 @@ using Cluster.Api.V1;
 using Cluster.Model.Objects;
 using Grpc.Core;
 
-namespace Cluster.Cli.Connection;
+namespace Cluster.Client.Connection;
 
 /// <summary>Queries that several commands share.</summary>
 internal static class DaemonQueries

@@ -1,4 +1,4 @@
-namespace Cluster.Cli.Connection;
+namespace Cluster.Client.Connection;
 
 /// <summary>Parses manager addresses from user input.</summary>
 internal static class ManagerAddress

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Cluster.Rpc;
 
-namespace Cluster.Cli.Connection;
+namespace Cluster.Client.Connection;
 
 /// <summary>
 /// Finds a manager that accepts connections. The caller's thread waits in the kernel: an asynchronous connect completes

@@ -1,6 +1,6 @@
 using Grpc.Core;
 
-namespace Cluster.Cli.Connection;
+namespace Cluster.Client.Connection;
 
 /// <summary>Waits for a removed object, which exists until its last container has exited.</summary>
 internal static class Removal

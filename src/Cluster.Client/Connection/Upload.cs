@@ -2,7 +2,7 @@ using Cluster.Rpc;
 using Google.Protobuf;
 using Grpc.Core;
 
-namespace Cluster.Cli.Connection;
+namespace Cluster.Client.Connection;
 
 /// <summary>Streams a file to the daemon in parts.</summary>
 internal static class Upload

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
-namespace Cluster.Cli.Contexts;
+namespace Cluster.Client.Contexts;
 
 /// <summary>Loads a certificate with its key, in a form that this system's TLS library can present.</summary>
 internal static class ClientCertificate

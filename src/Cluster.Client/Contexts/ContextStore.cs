@@ -1,6 +1,7 @@
-using Cluster.Cli.Ssh;
+using Cluster.Client.Login;
+using Cluster.Client.Ssh;
 
-namespace Cluster.Cli.Contexts;
+namespace Cluster.Client.Contexts;
 
 /// <summary>
 /// Stores named cluster connections, one file each in <c>~/.config/cluster/contexts</c> (or below
@@ -87,7 +88,7 @@ internal sealed class ContextStore(Func<string, string?> environment)
 
     /// <summary>Returns null unless the context is from <c>cluster login</c>.</summary>
     public IdentityBundle? FindLogin(string name) =>
-        IsName(name) && !IsSsh(name) && Has(name) && Load(name) is { Login: not Login.LoginState.None } identity ? identity : null;
+        IsName(name) && !IsSsh(name) && Has(name) && Load(name) is { Login: not LoginState.None } identity ? identity : null;
 
     /// <summary>Checks that a login can be saved under the name. It never replaces another kind of context.</summary>
     public void PrepareLogin(string name)

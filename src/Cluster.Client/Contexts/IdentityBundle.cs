@@ -3,11 +3,11 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using Cluster.Cli.Login;
+using Cluster.Client.Login;
 using Cluster.Model.Certificates;
 using Cluster.Rpc;
 
-namespace Cluster.Cli.Contexts;
+namespace Cluster.Client.Contexts;
 
 /// <summary>
 /// One PEM file with everything that a user needs to access a cluster remotely: the managers' addresses, the user's

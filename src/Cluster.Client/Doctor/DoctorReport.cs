@@ -1,6 +1,6 @@
 using Cluster.Api.V1;
 
-namespace Cluster.Cli.Doctor;
+namespace Cluster.Client.Doctor;
 
 /// <summary>Formats the result of <c>cluster doctor</c>.</summary>
 internal static class DoctorReport

@@ -2,7 +2,7 @@ using Cluster.Api.V1;
 using Grpc.Core;
 using NodeRecord = Cluster.Model.Objects.NodeRecord;
 
-namespace Cluster.Cli.Doctor;
+namespace Cluster.Client.Doctor;
 
 /// <summary>Prints the problems of hosts on stderr, for commands that have other work to do.</summary>
 internal static class HostWarnings

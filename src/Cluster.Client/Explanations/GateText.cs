@@ -2,7 +2,7 @@ using Cluster.Model.Objects;
 using Grpc.Core;
 using TaskState = Cluster.Model.States.TaskState;
 
-namespace Cluster.Cli.Explanations;
+namespace Cluster.Client.Explanations;
 
 /// <summary>Explains what a service's new version waits for, and shows the log of a dependency that failed.</summary>
 internal static class GateText

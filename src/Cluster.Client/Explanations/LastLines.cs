@@ -6,7 +6,7 @@ using Cluster.Model.Validation;
 using Grpc.Core;
 using TaskState = Cluster.Model.States.TaskState;
 
-namespace Cluster.Cli.Explanations;
+namespace Cluster.Client.Explanations;
 
 /// <summary>
 /// Fetches a task's last output from its log. The log lasts as long as the managers keep the task, so the output need

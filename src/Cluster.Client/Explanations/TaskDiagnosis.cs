@@ -5,7 +5,7 @@ using Cluster.Model.States;
 using Cluster.Model.Time;
 using TaskStatus = Cluster.Model.Objects.TaskStatus;
 
-namespace Cluster.Cli.Explanations;
+namespace Cluster.Client.Explanations;
 
 /// <summary>
 /// Explains why a service's task is not running or keeps restarting. It makes the sentences for <c>explain</c>, the

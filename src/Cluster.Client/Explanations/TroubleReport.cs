@@ -1,7 +1,7 @@
 using Cluster.Model.Objects;
 using Cluster.Model.Time;
 
-namespace Cluster.Cli.Explanations;
+namespace Cluster.Client.Explanations;
 
 /// <summary>
 /// Reports task problems to the user: what happened, the program's last output, and the command that helps, which is

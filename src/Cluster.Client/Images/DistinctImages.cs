@@ -1,6 +1,6 @@
 using Cluster.Api.V1;
 
-namespace Cluster.Cli.Images;
+namespace Cluster.Client.Images;
 
 /// <summary>
 /// Merges the records that several managers have of one image. A manager that has copied or pulled an image for a task

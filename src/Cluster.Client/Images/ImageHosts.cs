@@ -1,8 +1,8 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Build.Transfer;
+using Cluster.Client.Build.Transfer;
 using Grpc.Core;
 
-namespace Cluster.Cli.Images;
+namespace Cluster.Client.Images;
 
 /// <summary>
 /// The machines whose images a command works on: this one, or all managers of a context. Builds move between managers

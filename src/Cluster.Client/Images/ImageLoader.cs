@@ -1,8 +1,8 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Build.Transfer;
+using Cluster.Client.Build.Transfer;
 using Grpc.Core;
 
-namespace Cluster.Cli.Images;
+namespace Cluster.Client.Images;
 
 /// <summary>Loads an image archive on this machine, or on a manager of a context.</summary>
 internal static class ImageLoader

@@ -1,7 +1,7 @@
 using Cluster.Api.V1;
 using Grpc.Core;
 
-namespace Cluster.Cli.Images;
+namespace Cluster.Client.Images;
 
 /// <summary>Follows a pull or push, with progress on a terminal.</summary>
 internal static class ImageProgress

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 
-namespace Cluster.Cli;
+namespace Cluster.Client;
 
 /// <summary>setenv(3), for OpenSSL.</summary>
 internal static partial class Interop

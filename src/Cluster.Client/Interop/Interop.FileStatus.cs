@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 
-namespace Cluster.Cli;
+namespace Cluster.Client;
 
 /// <summary>statx(2), for the attributes that an archive records.</summary>
 internal static partial class Interop

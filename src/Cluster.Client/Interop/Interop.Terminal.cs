@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 
-namespace Cluster.Cli;
+namespace Cluster.Client;
 
 /// <summary>Accesses the settings of the terminal on standard input: termios(3), ioctl_tty(2).</summary>
 internal static partial class Interop

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 
-namespace Cluster.Cli;
+namespace Cluster.Client;
 
 /// <summary>The modes of the Windows console: GetConsoleMode, SetConsoleMode.</summary>
 internal static partial class Interop

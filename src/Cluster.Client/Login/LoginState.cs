@@ -1,4 +1,4 @@
-namespace Cluster.Cli.Login;
+namespace Cluster.Client.Login;
 
 /// <summary>Whether an identity is from <c>cluster login</c>.</summary>
 internal enum LoginState

@@ -1,11 +1,11 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Volumes;
+using Cluster.Client.Volumes;
 using Cluster.Model.Ids;
 using Cluster.Model.Naming;
 using Cluster.Model.Objects;
 using TaskState = Cluster.Model.States.TaskState;
 
-namespace Cluster.Cli.Nodes;
+namespace Cluster.Client.Nodes;
 
 /// <summary>
 /// Waits until a node is empty, and reports the tasks that still run there and the volumes that move.

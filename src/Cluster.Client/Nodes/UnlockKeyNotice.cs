@@ -1,6 +1,6 @@
 using Cluster.Api.V1;
 
-namespace Cluster.Cli.Nodes;
+namespace Cluster.Client.Nodes;
 
 /// <summary>Shows the unlock key to the user, who must keep it.</summary>
 internal static class UnlockKeyNotice

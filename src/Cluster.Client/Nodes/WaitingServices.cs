@@ -1,8 +1,8 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Volumes;
+using Cluster.Client.Volumes;
 using Grpc.Core;
 
-namespace Cluster.Cli.Nodes;
+namespace Cluster.Client.Nodes;
 
 /// <summary>Reports the services that have data on a node, and therefore wait for it.</summary>
 internal static class WaitingServices

@@ -2,7 +2,7 @@ using System.Globalization;
 using Cluster.Model.Specs;
 using Cluster.Model.Time;
 
-namespace Cluster.Cli.Output;
+namespace Cluster.Client.Output;
 
 /// <summary>Times, sizes and ids as Docker prints them (docker/go-units).</summary>
 internal static class HumanText

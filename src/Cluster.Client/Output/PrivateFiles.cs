@@ -2,7 +2,7 @@ using System.Runtime.Versioning;
 using System.Security.AccessControl;
 using System.Security.Principal;
 
-namespace Cluster.Cli.Output;
+namespace Cluster.Client.Output;
 
 /// <summary>Creates files and directories that other users cannot read, on any system.</summary>
 internal static class PrivateFiles

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Globalization;
 using System.Text;
 
-namespace Cluster.Cli.Output;
+namespace Cluster.Client.Output;
 
 /// <summary>
 /// Escapes terminal control characters and bidirectional overrides in the form <c>\u001b</c>, because names, labels and

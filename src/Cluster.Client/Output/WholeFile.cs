@@ -1,4 +1,4 @@
-namespace Cluster.Cli.Output;
+namespace Cluster.Client.Output;
 
 /// <summary>
 /// Writes a file atomically. It has a temporary name until it is complete, and is deleted on failure.

@@ -1,11 +1,11 @@
 using Cluster.Model.Routes;
-using Cluster.Model.Routes.Traefik;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
+using Cluster.Traefik;
 using Grpc.Core;
-using static Cluster.Model.Routes.Traefik.TraefikService;
+using static Cluster.Traefik.TraefikService;
 
-namespace Cluster.Cli.Routes;
+namespace Cluster.Client.Routes;
 
 /// <summary>
 /// Lets a stack that was written for Traefik be deployed as it is, once the cluster reads Traefik's labels.

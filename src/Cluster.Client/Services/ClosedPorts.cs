@@ -2,7 +2,7 @@ using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 
-namespace Cluster.Cli.Services;
+namespace Cluster.Client.Services;
 
 /// <summary>Finds the nodes on which a routing mesh port is unavailable because a local program uses it.</summary>
 internal sealed class ClosedPorts(IReadOnlyList<NodeRecord> nodes)

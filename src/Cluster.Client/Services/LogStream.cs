@@ -1,7 +1,7 @@
 using Cluster.Api.V1;
 using Grpc.Core;
 
-namespace Cluster.Cli.Services;
+namespace Cluster.Client.Services;
 
 /// <summary>
 /// Streams logs from a manager. If the manager goes away while following, the stream resumes on the next one that

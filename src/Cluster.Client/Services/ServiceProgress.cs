@@ -5,7 +5,7 @@ using Cluster.Model.Placement;
 using Cluster.Model.States;
 using TaskStatus = Cluster.Model.Objects.TaskStatus;
 
-namespace Cluster.Cli.Services;
+namespace Cluster.Client.Services;
 
 /// <summary>
 /// Tracks how far a service is from its spec, from an initial list and later changes. Tasks on nodes that are down do

@@ -1,5 +1,6 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Explanations;
+using Cluster.Client.Doctor;
+using Cluster.Client.Explanations;
 using Cluster.Model.Ids;
 using Cluster.Model.Naming;
 using Cluster.Model.Objects;
@@ -7,7 +8,7 @@ using Cluster.Model.Time;
 using Grpc.Core;
 using TaskState = Cluster.Model.States.TaskState;
 
-namespace Cluster.Cli.Services;
+namespace Cluster.Client.Services;
 
 /// <summary>
 /// Waits until a service matches its spec and, unless that is proven, stays so for a moment. It follows the watch
@@ -267,7 +268,7 @@ internal sealed class ServiceWaiter(DaemonConnection daemon, CliContext context,
         if (givenUp is not null) throw new CliException(Describe(progress.Service.Spec.Name, givenUp, progress.IsJob));
         display.Finish(progress.IsJob ? $"job {progress.Service.Spec.Name} complete" : $"verify: service {progress.Service.Spec.Name} converged");
         if (FindWarning(progress) is { } warning) display.Say([$"warning: service {progress.Service.Spec.Name} {warning}"]);
-        if (Doctor.HostWarnings.OfLeftOut(progress.Service.Spec.Name, progress.LeftOut) is [_, ..] leftOut) display.Say(leftOut);
+        if (HostWarnings.OfLeftOut(progress.Service.Spec.Name, progress.LeftOut) is [_, ..] leftOut) display.Say(leftOut);
         return true;
     }
 

@@ -1,7 +1,8 @@
+using Cluster.Client.Explanations;
 using Cluster.Model.Objects;
 using Cluster.Model.States;
 
-namespace Cluster.Cli.Services;
+namespace Cluster.Client.Services;
 
 /// <summary>Decides whether an update is reaching the outcome that the user waits for. Pure.</summary>
 /// <param name="isForward">Whether an update was started rather than a rollback.</param>
@@ -21,7 +22,7 @@ internal sealed class UpdateOutcome(bool isForward, IReadOnlyList<Revision> revi
 
         // With a rollback as its failure action, the update still has to get there.
         if (service is { Gate: { HasFailed: true } gate, Update: null or { State: not UpdateState.Updating } })
-            throw new CliException(Explanations.GateText.DescribeFailure(service, gate));
+            throw new CliException(GateText.DescribeFailure(service, gate));
         switch (service.Update)
         {
             case { State: UpdateState.Paused or UpdateState.RollbackPaused } update:

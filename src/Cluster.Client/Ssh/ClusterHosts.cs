@@ -1,6 +1,6 @@
 using Cluster.Api.V1;
 
-namespace Cluster.Cli.Ssh;
+namespace Cluster.Client.Ssh;
 
 /// <summary>
 /// Finds the cluster that a command means, and the hosts of its nodes: among the given addresses, in the SSH context,

@@ -1,6 +1,6 @@
 using Cluster.Rpc;
 
-namespace Cluster.Cli.Ssh;
+namespace Cluster.Client.Ssh;
 
 /// <summary>Reaches the local socket of a host's daemon through the host's shell.</summary>
 internal static class DaemonTunnel

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace Cluster.Cli.Ssh;
+namespace Cluster.Client.Ssh;
 
 /// <summary>Collects what checks find, so that the user can fix all of it before the next attempt. It is thread-safe.</summary>
 internal sealed class HostProblems(CliContext context)

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace Cluster.Cli.Ssh;
+namespace Cluster.Client.Ssh;
 
 /// <summary>The rights that a script needs. sudo is used only if the login lacks them.</summary>
 internal enum Privilege

@@ -1,7 +1,7 @@
 using Cluster.Api.V1;
 using Grpc.Core;
 
-namespace Cluster.Cli.Ssh;
+namespace Cluster.Client.Ssh;
 
 /// <summary>The connections to the managers of a cluster whose managers restart. It is thread-safe.</summary>
 internal sealed class ManagerPool

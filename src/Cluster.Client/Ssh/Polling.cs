@@ -1,4 +1,4 @@
-namespace Cluster.Cli.Ssh;
+namespace Cluster.Client.Ssh;
 
 /// <summary>Waits for conditions on machines that restart. A failed call only means that one does not hold yet.</summary>
 /// <param name="context">Provides the clock, and shows what takes long.</param>

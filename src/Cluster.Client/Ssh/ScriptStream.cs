@@ -1,4 +1,4 @@
-namespace Cluster.Cli.Ssh;
+namespace Cluster.Client.Ssh;
 
 /// <summary>The standard input and output of a script as one connection. Disposing it ends the script.</summary>
 internal sealed class ScriptStream(ScriptProcess script) : Stream

@@ -1,4 +1,4 @@
-namespace Cluster.Cli.Ssh;
+namespace Cluster.Client.Ssh;
 
 /// <summary>Writes and shortens the text that goes to and comes from a POSIX shell.</summary>
 internal static class ShellText

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 
-namespace Cluster.Cli.Ssh;
+namespace Cluster.Client.Ssh;
 
 /// <summary><c>ssh://[USER@]HOST[:PORT]</c>. What it leaves out comes from the configuration of ssh.</summary>
 /// <param name="User">The login, or null.</param>

@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json;
 using Cluster.Api.V1;
 
-namespace Cluster.Cli.Ssh;
+namespace Cluster.Client.Ssh;
 
 /// <summary>A node of an SSH context. Its id and role are hints: every use asks the daemon again.</summary>
 internal sealed record SshNode(SshAddress Address, string NodeId, bool IsManager)

@@ -1,7 +1,7 @@
 using Cluster.Api.V1;
 using Grpc.Core;
 
-namespace Cluster.Cli.Ssh;
+namespace Cluster.Client.Ssh;
 
 /// <summary>One machine that a command works on: its shell, and its daemon.</summary>
 /// <param name="address">Null for the machine that the command runs on.</param>

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Cluster.Cli.Ssh;
+namespace Cluster.Client.Ssh;
 
 /// <summary>Creates the hosts of one command, and closes their connections at its end.</summary>
 internal sealed class SshHosts(CliContext context, SudoPassword sudo) : IAsyncDisposable

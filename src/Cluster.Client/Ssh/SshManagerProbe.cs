@@ -2,7 +2,7 @@ using Cluster.Api.V1;
 using Cluster.Rpc;
 using Grpc.Core;
 
-namespace Cluster.Cli.Ssh;
+namespace Cluster.Client.Ssh;
 
 /// <summary>Finds the first node of an SSH context that responds and is a manager of its cluster.</summary>
 internal static class SshManagerProbe

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 
-namespace Cluster.Cli.Ssh;
+namespace Cluster.Client.Ssh;
 
 /// <summary>Builds the command lines of the system's ssh for one host.</summary>
 /// <param name="context">Provides the environment.</param>

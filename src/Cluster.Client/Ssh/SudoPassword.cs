@@ -1,4 +1,4 @@
-namespace Cluster.Cli.Ssh;
+namespace Cluster.Client.Ssh;
 
 /// <summary>
 /// The password for sudo. It is asked for when the first host needs it, and again only if a host refuses it. Hosts may

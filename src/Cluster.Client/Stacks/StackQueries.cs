@@ -2,7 +2,7 @@ using Cluster.Api.V1;
 using Cluster.Model.Objects;
 using Grpc.Core;
 
-namespace Cluster.Cli.Stacks;
+namespace Cluster.Client.Stacks;
 
 /// <summary>Queries that the stack commands share.</summary>
 internal static class StackQueries

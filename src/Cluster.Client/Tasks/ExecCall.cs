@@ -1,7 +1,7 @@
 using Cluster.Api.V1;
 using Grpc.Core;
 
-namespace Cluster.Cli.Tasks;
+namespace Cluster.Client.Tasks;
 
 /// <summary>Runs an exec in a task's container, from the first message to the exit code.</summary>
 internal static class ExecCall

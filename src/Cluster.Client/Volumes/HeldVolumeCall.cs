@@ -2,7 +2,7 @@ using Cluster.Api.V1;
 using Google.Protobuf;
 using Grpc.Core;
 
-namespace Cluster.Cli.Volumes;
+namespace Cluster.Client.Volumes;
 
 /// <summary>
 /// A request whose effect on a node lasts as long as its call. The node undoes it when the call ends or its heartbeats

@@ -1,7 +1,7 @@
 using Cluster.Api.V1;
 using Grpc.Core;
 
-namespace Cluster.Cli.Volumes;
+namespace Cluster.Client.Volumes;
 
 /// <summary>Shows what happens to volumes that have copies or are moving.</summary>
 internal static class VolumeMoves

@@ -3,7 +3,7 @@ using Cluster.Rpc;
 using Google.Protobuf;
 using Grpc.Core;
 
-namespace Cluster.Cli.Volumes;
+namespace Cluster.Client.Volumes;
 
 /// <summary>A node with its volumes and snapshots, and the way to ask it for work on them.</summary>
 /// <param name="Daemon">The connection.</param>

@@ -1,6 +1,6 @@
 using Cluster.Api.V1;
 
-namespace Cluster.Cli.Volumes;
+namespace Cluster.Client.Volumes;
 
 /// <summary>Removes a volume from its node.</summary>
 internal static class VolumeRemoval

@@ -2,6 +2,7 @@ using Cluster.Compose.Build;
 using Cluster.Compose.Routes;
 using Cluster.Model.Placement;
 using Cluster.Model.Validation;
+using Cluster.Traefik;
 
 namespace Cluster.Compose.Sections;
 
@@ -30,7 +31,7 @@ internal sealed class ServiceSection(
         };
         service = DeploySection.Read(map, service, names);
         service = service with { Placement = service.Placement with { Constraints = service.Placement.Constraints.Select(Scoped).ToValueList() } };
-        service = Model.Routes.Traefik.TraefikService.WithExposedPorts(service, map["expose"].Texts());
+        service = TraefikService.WithExposedPorts(service, map["expose"].Texts());
         others.Read(name, map["container_name"], map["links"]);
         ServiceKeys.ReadWithoutEffect(map);
         map.Done(ServiceKeys.Refused, ServiceKeys.Idle);

@@ -2,9 +2,9 @@ using Cluster.Model.Backups;
 using Cluster.Model.Csi;
 using Cluster.Model.Parsing;
 using Cluster.Model.Placement;
-using Cluster.Model.Routes.Traefik;
 using Cluster.Model.SystemCalls;
 using Cluster.Model.Validation;
+using Cluster.Traefik;
 
 namespace Cluster.Control.Clones;
 

@@ -1,7 +1,7 @@
 using Cluster.Control.Allocator;
 using Cluster.Control.Api;
 using Cluster.Model.Routes;
-using Cluster.Model.Routes.Traefik;
+using Cluster.Traefik;
 
 namespace Cluster.Control.Orchestrator;
 

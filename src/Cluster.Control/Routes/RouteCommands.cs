@@ -4,7 +4,7 @@ using Cluster.Control.Api;
 using Cluster.Model.Login;
 using Cluster.Model.Routes;
 using Cluster.Model.Routes.Middlewares;
-using Cluster.Model.Routes.Traefik;
+using Cluster.Traefik;
 
 namespace Cluster.Control.Routes;
 

@@ -1,6 +1,6 @@
 using Cluster.Model.Routes;
 using Cluster.Model.Routes.Middlewares;
-using Cluster.Model.Routes.Traefik;
+using Cluster.Traefik;
 
 namespace Cluster.Control.Routes;
 

@@ -4,7 +4,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Cluster.Compose.Yaml;
-using Cluster.Model.Routes.Traefik;
+using Cluster.Traefik;
 
 namespace Cluster.Control.Routes;
 

@@ -1,8 +1,8 @@
 using System.Text.RegularExpressions;
 using Cluster.Api.V1;
-using Cluster.Cli.Ssh;
+using Cluster.Client.Ssh;
 
-namespace Cluster.Cli.Import.Data;
+namespace Cluster.Import.Data;
 
 /// <summary>How the two sides of one run of rsync have ended. The sender also prints the receiver's messages.</summary>
 internal sealed partial record RsyncOutcome(ScriptResult Sender, SyncEnd Receiver)

@@ -1,9 +1,9 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Ssh;
+using Cluster.Client.Ssh;
 using Google.Protobuf;
 using Grpc.Core;
 
-namespace Cluster.Cli.Import.Data;
+namespace Cluster.Import.Data;
 
 /// <summary>
 /// Connects one run of rsync at the source with a node's receiver, so that the two hosts need not reach each other.

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Cluster.Cli.Import.Data;
+namespace Cluster.Import.Data;
 
 internal readonly record struct SourceInode(ulong Device, ulong Number);
 

@@ -5,7 +5,7 @@ using Cluster.Api.V1;
 using Cluster.Model.Volumes;
 using Google.Protobuf;
 
-namespace Cluster.Cli.Import.Data;
+namespace Cluster.Import.Data;
 
 /// <summary>
 /// The entries of the source before a pass. Two listings tell which files cannot have changed between them: no program

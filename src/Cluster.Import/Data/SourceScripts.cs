@@ -1,6 +1,6 @@
-using Cluster.Cli.Ssh;
+using Cluster.Client.Ssh;
 
-namespace Cluster.Cli.Import.Data;
+namespace Cluster.Import.Data;
 
 /// <summary>The scripts that read a directory at the source. They write no file there.</summary>
 internal static class SourceScripts

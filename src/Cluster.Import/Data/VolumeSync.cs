@@ -1,12 +1,12 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Ssh;
-using Cluster.Cli.Volumes;
+using Cluster.Client.Ssh;
+using Cluster.Client.Volumes;
 using Cluster.Model.Validation;
 using Google.Protobuf;
 using Grpc.Core;
 using Labels = Cluster.Model.Specs.Labels;
 
-namespace Cluster.Cli.Import.Data;
+namespace Cluster.Import.Data;
 
 /// <summary>
 /// Copies a directory of an SSH host into a volume with rsync: first while a service writes to it, and again when that

@@ -1,4 +1,4 @@
-namespace Cluster.Cli.Import.Planning;
+namespace Cluster.Import.Planning;
 
 /// <summary>The lines of a plan. They contain text from the source.</summary>
 internal sealed class Findings

@@ -1,10 +1,10 @@
-using Cluster.Cli.Import.Source;
-using Cluster.Cli.Import.Translation;
+using Cluster.Import.Source;
+using Cluster.Import.Translation;
 using Cluster.Model.Objects;
 using Cluster.Model.Placement;
 using Cluster.Model.Specs;
 
-namespace Cluster.Cli.Import.Planning;
+namespace Cluster.Import.Planning;
 
 /// <param name="Pin">For an image that is copied, the digest is still missing.</param>
 /// <param name="Holder">The node to copy it from, or null if the cluster pulls it.</param>

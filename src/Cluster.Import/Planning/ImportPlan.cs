@@ -1,12 +1,12 @@
-using Cluster.Cli.Import.Progress;
-using Cluster.Cli.Import.Source;
-using Cluster.Cli.Import.Translation;
+using Cluster.Import.Progress;
+using Cluster.Import.Source;
+using Cluster.Import.Translation;
 using Cluster.Model.Import;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 
-namespace Cluster.Cli.Import.Planning;
+namespace Cluster.Import.Planning;
 
 /// <summary>
 /// The plan for stacks that move together. Pure: <see cref="ImportPlanner"/> adds what only the machines can tell.

@@ -1,14 +1,14 @@
-using Cluster.Cli.Images;
-using Cluster.Cli.Import.Data;
-using Cluster.Cli.Import.Progress;
-using Cluster.Cli.Import.Source;
-using Cluster.Cli.Import.Steps;
-using Cluster.Cli.Import.Translation;
-using Cluster.Cli.Routes;
+using Cluster.Client.Images;
+using Cluster.Client.Routes;
+using Cluster.Import.Data;
+using Cluster.Import.Progress;
+using Cluster.Import.Source;
+using Cluster.Import.Steps;
+using Cluster.Import.Translation;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 
-namespace Cluster.Cli.Import.Planning;
+namespace Cluster.Import.Planning;
 
 /// <summary>Makes and prints the plans of one command. It changes nothing on either side.</summary>
 internal sealed class ImportPlanner(ImportSession session, SourceState source, TargetState target)

@@ -1,12 +1,12 @@
-using Cluster.Cli.Backups.Catalog;
-using Cluster.Cli.Backups.Restoring;
-using Cluster.Cli.Import.Source;
+using Cluster.Backups.Catalog;
+using Cluster.Backups.Restoring;
+using Cluster.Import.Source;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 
-namespace Cluster.Cli.Import.Planning;
+namespace Cluster.Import.Planning;
 
 /// <summary>Gives each node of the source a successor in the cluster, which gets its labels and volumes. Pure.</summary>
 internal sealed class NodeMap

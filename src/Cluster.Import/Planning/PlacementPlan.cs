@@ -1,10 +1,10 @@
-using Cluster.Cli.Backups.Restoring;
-using Cluster.Cli.Import.Source;
+using Cluster.Backups.Restoring;
+using Cluster.Import.Source;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 
-namespace Cluster.Cli.Import.Planning;
+namespace Cluster.Import.Planning;
 
 /// <summary>Adapts the placement of services to the new nodes, and checks that each can run where its data is. Pure.</summary>
 /// <param name="acceptedBinds">The paths that the user has provided on the new nodes.</param>

@@ -1,6 +1,6 @@
-using Cluster.Cli.Import.Translation;
+using Cluster.Import.Translation;
 
-namespace Cluster.Cli.Import.Planning;
+namespace Cluster.Import.Planning;
 
 /// <summary>Finds the stacks that must move together, because no network or volume spans both systems. Pure.</summary>
 internal static class StackGroups

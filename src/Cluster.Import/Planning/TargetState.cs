@@ -1,11 +1,11 @@
-using Cluster.Cli.Import.Progress;
-using Cluster.Cli.Volumes;
+using Cluster.Client.Volumes;
+using Cluster.Import.Progress;
 using Cluster.Model.Import;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 
-namespace Cluster.Cli.Import.Planning;
+namespace Cluster.Import.Planning;
 
 /// <summary>What the cluster has at one moment.</summary>
 internal sealed record TargetState(string Id, IReadOnlyList<NodeRecord> Nodes)

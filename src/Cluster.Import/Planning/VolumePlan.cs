@@ -1,10 +1,10 @@
-using Cluster.Cli.Import.Progress;
-using Cluster.Cli.Import.Source;
-using Cluster.Cli.Import.Translation;
+using Cluster.Import.Progress;
+using Cluster.Import.Source;
+using Cluster.Import.Translation;
 using Cluster.Model.Import;
 using Cluster.Model.Specs;
 
-namespace Cluster.Cli.Import.Planning;
+namespace Cluster.Import.Planning;
 
 /// <summary>Decides which volumes of the source have the real data, and where they go. Pure.</summary>
 /// <param name="services">The services that stop together.</param>

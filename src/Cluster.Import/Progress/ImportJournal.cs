@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.Json;
-using Cluster.Cli.Ssh;
+using Cluster.Client.Ssh;
 
-namespace Cluster.Cli.Import.Progress;
+namespace Cluster.Import.Progress;
 
 /// <summary>
 /// The records of all imports from a source. They are a file on its host, so any machine can resume, and an undo needs

@@ -1,9 +1,9 @@
 using System.Text.Json.Serialization;
-using Cluster.Cli.Import.Source;
+using Cluster.Import.Source;
 using Cluster.Model.Specs;
 using Google.Protobuf;
 
-namespace Cluster.Cli.Import.Progress;
+namespace Cluster.Import.Progress;
 
 /// <summary>A phase is stored before anything happens that belongs to it.</summary>
 internal enum ImportPhase

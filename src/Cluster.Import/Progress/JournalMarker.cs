@@ -1,8 +1,8 @@
-using Cluster.Cli.Import.Source;
-using Cluster.Cli.Import.Translation;
-using Cluster.Cli.Ssh;
+using Cluster.Client.Ssh;
+using Cluster.Import.Source;
+using Cluster.Import.Translation;
 
-namespace Cluster.Cli.Import.Progress;
+namespace Cluster.Import.Progress;
 
 /// <summary>
 /// A config of the Swarm that names the manager with the journal. An import through another manager would bypass the

@@ -1,10 +1,10 @@
 using System.Security.Cryptography;
 using System.Text;
-using Cluster.Cli.Import.Planning;
-using Cluster.Cli.Import.Source;
-using Cluster.Cli.Import.Translation;
+using Cluster.Import.Planning;
+using Cluster.Import.Source;
+using Cluster.Import.Translation;
 
-namespace Cluster.Cli.Import.Progress;
+namespace Cluster.Import.Progress;
 
 /// <summary>Decides whether an import may continue or be undone, after anything may have changed on both sides. Pure.</summary>
 internal static class ResumeRules

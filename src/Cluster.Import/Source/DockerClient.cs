@@ -1,10 +1,10 @@
 using System.Net;
 using System.Text;
 using System.Text.Json;
-using Cluster.Cli.Import.Translation;
-using Cluster.Cli.Ssh;
+using Cluster.Client.Ssh;
+using Cluster.Import.Translation;
 
-namespace Cluster.Cli.Import.Source;
+namespace Cluster.Import.Source;
 
 /// <summary>
 /// Calls Docker's API on one host. The connection stays open, so a call costs one round trip, and no login, sudo or

@@ -1,6 +1,6 @@
-using Cluster.Cli.Import.Translation;
+using Cluster.Import.Translation;
 
-namespace Cluster.Cli.Import.Source;
+namespace Cluster.Import.Source;
 
 /// <summary>How a container of a Compose project ran before the import.</summary>
 internal sealed record OldContainer(string Name, JsonObject RestartPolicy, bool WasRunning, bool WasHealthy)

@@ -1,7 +1,7 @@
-using Cluster.Cli.Import.Translation;
+using Cluster.Import.Translation;
 using Cluster.Model.Specs;
 
-namespace Cluster.Cli.Import.Source;
+namespace Cluster.Import.Source;
 
 /// <summary>
 /// How a Swarm service ran before the import, and the edits of its spec that stop and restore it. Each edit can be

@@ -1,7 +1,7 @@
-using Cluster.Cli.Import.Translation;
-using Cluster.Cli.Ssh;
+using Cluster.Client.Ssh;
+using Cluster.Import.Translation;
 
-namespace Cluster.Cli.Import.Source;
+namespace Cluster.Import.Source;
 
 /// <summary>The connections to the machines of the source.</summary>
 internal sealed class SourceHosts : IDisposable

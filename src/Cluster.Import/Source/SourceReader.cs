@@ -1,8 +1,8 @@
 using System.Globalization;
-using Cluster.Cli.Import.Translation;
-using Cluster.Cli.Ssh;
+using Cluster.Client.Ssh;
+using Cluster.Import.Translation;
 
-namespace Cluster.Cli.Import.Source;
+namespace Cluster.Import.Source;
 
 /// <summary>Reads the objects of the source, and changes nothing. Compose projects count only on the named host.</summary>
 internal sealed class SourceReader(SourceHosts hosts)

@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
-using Cluster.Cli.Import.Translation;
-using Cluster.Cli.Ssh;
+using Cluster.Client.Ssh;
+using Cluster.Import.Translation;
 using Cluster.Model.States;
 using Cluster.Model.Validation;
 
-namespace Cluster.Cli.Import.Source;
+namespace Cluster.Import.Source;
 
 /// <summary>
 /// Reads the content of secrets and configs into memory. Swarm gives a secret only to containers, so it is read from

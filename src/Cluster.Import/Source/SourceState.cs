@@ -1,7 +1,7 @@
-using Cluster.Cli.Import.Translation;
+using Cluster.Import.Translation;
 using Cluster.Model.Specs;
 
-namespace Cluster.Cli.Import.Source;
+namespace Cluster.Import.Source;
 
 /// <summary>What the source has at one moment. Services go by their names in the cluster.</summary>
 /// <param name="Id">Identifies the Swarm, or the Docker of a Compose host.</param>

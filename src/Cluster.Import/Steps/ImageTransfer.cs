@@ -1,14 +1,14 @@
-using Cluster.Cli.Images;
-using Cluster.Cli.Import.Planning;
-using Cluster.Cli.Import.Progress;
-using Cluster.Cli.Volumes.Backups;
+using Cluster.Backups.Volumes;
+using Cluster.Client.Images;
+using Cluster.Import.Planning;
+using Cluster.Import.Progress;
 using Cluster.Model.Objects;
 using Cluster.Model.Placement;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 using Cluster.Model.Volumes;
 
-namespace Cluster.Cli.Import.Steps;
+namespace Cluster.Import.Steps;
 
 /// <summary>Gets the images of a plan onto the nodes that may run them, so that the downtime includes no download.</summary>
 internal sealed class ImageTransfer(ImportSession session, ImportPlan plan)

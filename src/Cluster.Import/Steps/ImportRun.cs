@@ -1,10 +1,10 @@
-using Cluster.Cli.Import.Planning;
-using Cluster.Cli.Import.Progress;
-using Cluster.Cli.Import.Source;
-using Cluster.Cli.Import.Translation;
+using Cluster.Import.Planning;
+using Cluster.Import.Progress;
+using Cluster.Import.Source;
+using Cluster.Import.Translation;
 using Cluster.Model.States;
 
-namespace Cluster.Cli.Import.Steps;
+namespace Cluster.Import.Steps;
 
 /// <summary>Takes stacks that move together through the steps of an import.</summary>
 internal sealed class ImportRun(ImportSession session, ImportRecord record)

@@ -1,12 +1,12 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Import.Progress;
-using Cluster.Cli.Services;
-using Cluster.Model.Routes.Traefik;
+using Cluster.Client.Services;
+using Cluster.Import.Progress;
+using Cluster.Traefik;
 using Grpc.Core;
 using StackSpec = Cluster.Model.Specs.StackSpec;
 using TaskState = Cluster.Model.States.TaskState;
 
-namespace Cluster.Cli.Import.Steps;
+namespace Cluster.Import.Steps;
 
 /// <summary>Starts the services of an import in the cluster, and removes them again. Both can be repeated.</summary>
 internal sealed class NewServices(ImportSession session, ImportRecord record)

@@ -1,12 +1,12 @@
-using Cluster.Cli.Import.Planning;
-using Cluster.Cli.Import.Source;
-using Cluster.Cli.Import.Translation;
+using Cluster.Import.Planning;
+using Cluster.Import.Source;
+using Cluster.Import.Translation;
 using Cluster.Model.Import;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 
-namespace Cluster.Cli.Import.Steps;
+namespace Cluster.Import.Steps;
 
 /// <summary>
 /// Creates the node labels, networks, configs and secrets of a plan. Members of a stack have its label, so the stack

@@ -1,9 +1,9 @@
-using Cluster.Cli.Import.Progress;
-using Cluster.Cli.Import.Source;
-using Cluster.Cli.Import.Translation;
-using Cluster.Cli.Ssh;
+using Cluster.Client.Ssh;
+using Cluster.Import.Progress;
+using Cluster.Import.Source;
+using Cluster.Import.Translation;
 
-namespace Cluster.Cli.Import.Steps;
+namespace Cluster.Import.Steps;
 
 /// <summary>
 /// Stops the services of an import at the source, and starts them again. Both can be repeated. It goes by names, because

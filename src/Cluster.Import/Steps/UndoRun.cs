@@ -1,10 +1,10 @@
 using System.Globalization;
-using Cluster.Cli.Import.Data;
-using Cluster.Cli.Import.Planning;
-using Cluster.Cli.Import.Progress;
-using Cluster.Cli.Import.Source;
+using Cluster.Import.Data;
+using Cluster.Import.Planning;
+using Cluster.Import.Progress;
+using Cluster.Import.Source;
 
-namespace Cluster.Cli.Import.Steps;
+namespace Cluster.Import.Steps;
 
 /// <summary>Undoes an import from any phase. It calls the cluster only if the new services may have started.</summary>
 internal sealed class UndoRun(ImportSession session, ImportRecord record)

@@ -1,11 +1,11 @@
 using System.Globalization;
 using Cluster.Api.V1;
-using Cluster.Cli.Import.Data;
-using Cluster.Cli.Import.Planning;
-using Cluster.Cli.Import.Progress;
-using Cluster.Cli.Volumes;
+using Cluster.Client.Volumes;
+using Cluster.Import.Data;
+using Cluster.Import.Planning;
+using Cluster.Import.Progress;
 
-namespace Cluster.Cli.Import.Steps;
+namespace Cluster.Import.Steps;
 
 /// <summary>Copies the volumes of an import. The final copy is short only after a live one by the same object.</summary>
 internal sealed class VolumeTransfer(ImportSession session, IReadOnlyList<ImportedVolume> copies)

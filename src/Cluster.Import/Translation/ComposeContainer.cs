@@ -1,7 +1,7 @@
 using Cluster.DockerFormat.Reading;
 using Cluster.Model.Specs;
 
-namespace Cluster.Cli.Import.Translation;
+namespace Cluster.Import.Translation;
 
 /// <summary>Recovers what a container was created with, by removing what Docker and the image added.</summary>
 internal static class ComposeContainer

@@ -1,7 +1,7 @@
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 
-namespace Cluster.Cli.Import.Translation;
+namespace Cluster.Import.Translation;
 
 /// <summary>The labels that Docker Compose v1 and v2 put on containers, networks and volumes.</summary>
 internal static class ComposeLabels

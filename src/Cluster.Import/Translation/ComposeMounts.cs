@@ -4,7 +4,7 @@ using Cluster.Model.Specs;
 using Cluster.Model.States;
 using Cluster.Model.Validation;
 
-namespace Cluster.Cli.Import.Translation;
+namespace Cluster.Import.Translation;
 
 /// <summary>
 /// Translates the mounts of a Compose service. Its secrets and configs are bind mounts of single files.

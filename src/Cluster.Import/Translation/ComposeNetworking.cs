@@ -2,7 +2,7 @@ using Cluster.DockerFormat.Reading;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 
-namespace Cluster.Cli.Import.Translation;
+namespace Cluster.Import.Translation;
 
 /// <summary>Translates how the containers of a Compose service are reached: their networks, names and ports.</summary>
 /// <param name="project">The containers of all services of the project, which may have links to these.</param>

@@ -1,11 +1,11 @@
 using Cluster.DockerFormat.Reading;
 using Cluster.Model.Objects;
-using Cluster.Model.Routes.Traefik;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 using Cluster.Model.Validation;
+using Cluster.Traefik;
 
-namespace Cluster.Cli.Import.Translation;
+namespace Cluster.Import.Translation;
 
 /// <summary>Translates the containers of one Compose service to a service.</summary>
 /// <param name="project">The containers of all services of the project.</param>

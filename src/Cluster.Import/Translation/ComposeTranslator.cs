@@ -1,6 +1,6 @@
 using Cluster.DockerFormat.Reading;
 
-namespace Cluster.Cli.Import.Translation;
+namespace Cluster.Import.Translation;
 
 /// <summary>
 /// Translates the Compose projects of one host to stacks. It reads their containers, not their files. Pure.

@@ -1,4 +1,4 @@
-namespace Cluster.Cli.Import.Translation;
+namespace Cluster.Import.Translation;
 
 /// <summary>The objects of a Swarm or a Compose host, each as <c>docker inspect</c> prints it.</summary>
 internal sealed record DockerObjects

@@ -1,7 +1,7 @@
 using Cluster.DockerFormat.Reading;
 using Cluster.Model.Specs;
 
-namespace Cluster.Cli.Import.Translation;
+namespace Cluster.Import.Translation;
 
 /// <summary>
 /// Looks up values in the output of <c>docker inspect</c> by a path such as <c>Spec.Name</c>. A missing value is empty.

@@ -4,7 +4,7 @@ using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.Validation;
 
-namespace Cluster.Cli.Import.Translation;
+namespace Cluster.Import.Translation;
 
 /// <summary>Translates one of Docker's overlay or bridge networks to an overlay network.</summary>
 internal sealed class NetworkTranslator(JsonObject network, DockerObjects docker, Remarks remarks)

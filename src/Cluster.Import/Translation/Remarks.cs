@@ -1,7 +1,7 @@
 using Cluster.DockerFormat.Reading;
 using Cluster.Model;
 
-namespace Cluster.Cli.Import.Translation;
+namespace Cluster.Import.Translation;
 
 /// <summary>
 /// Collects the notes and obstacles of one stack. Each instance writes about one of the stack's objects.

@@ -1,7 +1,7 @@
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 
-namespace Cluster.Cli.Import.Translation;
+namespace Cluster.Import.Translation;
 
 /// <summary>
 /// Notes where a service behaves differently than in Docker, and removes the settings that have no effect.

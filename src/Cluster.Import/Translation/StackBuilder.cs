@@ -2,7 +2,7 @@ using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.Validation;
 
-namespace Cluster.Cli.Import.Translation;
+namespace Cluster.Import.Translation;
 
 /// <summary>
 /// Assembles and validates a <see cref="TranslatedStack"/>. This part is the same for Swarm and Compose.

@@ -1,6 +1,6 @@
 using Cluster.Model.Specs;
 
-namespace Cluster.Cli.Import.Translation;
+namespace Cluster.Import.Translation;
 
 /// <summary>
 /// Gives a service the order and spelling that Cluster.Compose produces, without changing what it does. Deploying the

@@ -4,7 +4,7 @@ using Cluster.Model.States;
 using Cluster.Model.Validation;
 using Cluster.Model.Volumes;
 
-namespace Cluster.Cli.Import.Translation;
+namespace Cluster.Import.Translation;
 
 /// <summary>Finds the volumes behind the mounts of a Swarm service, whose names may have placeholders.</summary>
 internal sealed class SwarmMounts(ServiceSpec service, DockerObjects docker, Remarks remarks)

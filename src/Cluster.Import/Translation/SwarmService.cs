@@ -2,7 +2,7 @@ using Cluster.DockerFormat.Reading;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 
-namespace Cluster.Cli.Import.Translation;
+namespace Cluster.Import.Translation;
 
 /// <summary>Translates one Swarm service.</summary>
 internal sealed class SwarmService(JsonObject service, DockerObjects docker, Remarks remarks)

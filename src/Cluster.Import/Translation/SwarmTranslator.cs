@@ -4,7 +4,7 @@ using Cluster.Model.Specs;
 using Cluster.Model.States;
 using Cluster.Model.Validation;
 
-namespace Cluster.Cli.Import.Translation;
+namespace Cluster.Import.Translation;
 
 /// <summary>Translates the services of a Swarm, and the objects that they use. Pure.</summary>
 internal static class SwarmTranslator

@@ -1,6 +1,6 @@
 using Cluster.Model.Specs;
 
-namespace Cluster.Cli.Import.Translation;
+namespace Cluster.Import.Translation;
 
 /// <summary>A Swarm stack, a Compose project, or a Swarm service outside any stack, as Cluster would run it.</summary>
 internal sealed record TranslatedStack

@@ -3,7 +3,7 @@ using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.Volumes;
 
-namespace Cluster.Cli.Import.Translation;
+namespace Cluster.Import.Translation;
 
 /// <summary>
 /// Matches the volume mounts of one stack with Docker's volumes, and lists those whose data must be copied.

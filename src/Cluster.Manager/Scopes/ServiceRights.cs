@@ -4,11 +4,11 @@ using Cluster.Model.Objects;
 using Cluster.Model.Placement;
 using Cluster.Model.Routes;
 using Cluster.Model.Routes.Middlewares;
-using Cluster.Model.Routes.Traefik;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 using Cluster.Model.SystemCalls;
 using Cluster.Model.Validation;
+using Cluster.Traefik;
 
 namespace Cluster.Manager.Scopes;
 

@@ -1,7 +1,7 @@
 using Cluster.Api.Codec;
-using Cluster.Model.Routes.Traefik.Rules;
 using Cluster.Proxy.Http;
 using Cluster.Proxy.Middlewares;
+using Cluster.Traefik.Rules;
 
 namespace Cluster.Proxy.Routing;
 

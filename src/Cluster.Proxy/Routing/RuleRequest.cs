@@ -1,5 +1,5 @@
-using Cluster.Model.Routes.Traefik.Rules;
 using Cluster.Proxy.Http;
+using Cluster.Traefik.Rules;
 using Microsoft.AspNetCore.Http;
 
 namespace Cluster.Proxy.Routing;

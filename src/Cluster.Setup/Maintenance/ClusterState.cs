@@ -1,7 +1,7 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Ssh;
+using Cluster.Client.Ssh;
 
-namespace Cluster.Cli.Maintenance;
+namespace Cluster.Setup.Maintenance;
 
 /// <summary>How many tasks of a service run.</summary>
 internal sealed record ServiceState(string Id, string Name, int Running, int Desired, bool IsUpdating)

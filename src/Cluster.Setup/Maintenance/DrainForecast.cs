@@ -1,9 +1,9 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Nodes;
-using Cluster.Cli.Ssh;
+using Cluster.Client.Nodes;
+using Cluster.Client.Ssh;
 using Grpc.Core;
 
-namespace Cluster.Cli.Maintenance;
+namespace Cluster.Setup.Maintenance;
 
 /// <summary>Says before a reboot which services cannot simply move away from a node.</summary>
 internal static class DrainForecast

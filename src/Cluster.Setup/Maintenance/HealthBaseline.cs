@@ -1,10 +1,10 @@
 using System.Text.Json;
 using Cluster.Api.V1;
-using Cluster.Cli.Ssh;
+using Cluster.Client.Ssh;
 using Google.Protobuf;
 using Grpc.Core;
 
-namespace Cluster.Cli.Maintenance;
+namespace Cluster.Setup.Maintenance;
 
 /// <summary>
 /// How many tasks each service must have again after the restart of a node. From just before a restart until the

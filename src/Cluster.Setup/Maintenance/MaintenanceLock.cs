@@ -1,10 +1,10 @@
 using System.Globalization;
 using Cluster.Api.V1;
-using Cluster.Cli.Ssh;
+using Cluster.Client.Ssh;
 using Google.Protobuf;
 using Grpc.Core;
 
-namespace Cluster.Cli.Maintenance;
+namespace Cluster.Setup.Maintenance;
 
 /// <summary>
 /// Admits one upgrade or reboot at a time. It is a config, because every release can create and update one atomically.

@@ -1,4 +1,4 @@
-namespace Cluster.Cli.Maintenance;
+namespace Cluster.Setup.Maintenance;
 
 /// <summary>A node that was restarted fails the checks of <c>cluster doctor</c>.</summary>
 internal sealed class NodeCheckException(IReadOnlyList<string> failures)

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Cluster.Api.V1;
 
-namespace Cluster.Cli.Maintenance;
+namespace Cluster.Setup.Maintenance;
 
 /// <summary>
 /// The label of a node that <c>node reboot</c> has not finished. It changes together with the availability, so any

@@ -1,8 +1,7 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Setup;
-using Cluster.Cli.Ssh;
+using Cluster.Client.Ssh;
 
-namespace Cluster.Cli.Maintenance;
+namespace Cluster.Setup.Maintenance;
 
 /// <summary>The checks before and after the restart of a node, which upgrades and reboots share.</summary>
 /// <param name="context">Shows what takes long.</param>

@@ -1,6 +1,6 @@
 using Cluster.Api.V1;
 
-namespace Cluster.Cli.Maintenance;
+namespace Cluster.Setup.Maintenance;
 
 /// <summary>Decides in which order nodes restart, and when. A returned text is the reason to wait.</summary>
 internal static class RestartRules

@@ -1,9 +1,8 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Nodes;
-using Cluster.Cli.Setup;
-using Cluster.Cli.Ssh;
+using Cluster.Client.Nodes;
+using Cluster.Client.Ssh;
 
-namespace Cluster.Cli.Maintenance;
+namespace Cluster.Setup.Maintenance;
 
 /// <summary>A node to reboot, with the boot id that it has now.</summary>
 internal sealed record RebootStep(Node Node, SshHost Host, string BootId);

@@ -1,8 +1,7 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Setup;
-using Cluster.Cli.Ssh;
+using Cluster.Client.Ssh;
 
-namespace Cluster.Cli.Maintenance;
+namespace Cluster.Setup.Maintenance;
 
 /// <summary>A node to upgrade.</summary>
 internal sealed record UpgradeStep(Node Node, SshHost Host, PackageFile Package);

@@ -1,7 +1,6 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Setup;
 
-namespace Cluster.Cli.Maintenance;
+namespace Cluster.Setup.Maintenance;
 
 /// <summary>Decides whether a node needs a package, and can take it.</summary>
 /// <param name="packages">The version to install.</param>

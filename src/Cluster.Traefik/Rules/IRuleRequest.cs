@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace Cluster.Model.Routes.Traefik.Rules;
+namespace Cluster.Traefik.Rules;
 
 /// <summary>What a <see cref="RouteCondition"/> can ask about a request.</summary>
 public interface IRuleRequest

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
-using Test = System.Func<Cluster.Model.Routes.Traefik.Rules.IRuleRequest, bool>;
+using Test = System.Func<Cluster.Traefik.Rules.IRuleRequest, bool>;
 
-namespace Cluster.Model.Routes.Traefik.Rules;
+namespace Cluster.Traefik.Rules;
 
 /// <summary>Compiles <see cref="RouteSpec.Condition"/>, which is a rule in the syntax of Traefik 3.</summary>
 public static class RouteCondition

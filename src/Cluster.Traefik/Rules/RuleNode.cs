@@ -1,4 +1,4 @@
-namespace Cluster.Model.Routes.Traefik.Rules;
+namespace Cluster.Traefik.Rules;
 
 /// <summary>A part of a rule: an operator with its operands, or a matcher with its arguments.</summary>
 internal sealed record RuleNode(string Name, string[] Arguments, RuleNode[] Operands)

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Cluster.Model.Routes.Traefik.Rules;
+namespace Cluster.Traefik.Rules;
 
 /// <summary>The version of Traefik for which a rule is written.</summary>
 internal enum RuleSyntax

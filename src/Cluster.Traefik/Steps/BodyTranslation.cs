@@ -1,7 +1,7 @@
 using System.Globalization;
 using Cluster.Model.Routes.Middlewares;
 
-namespace Cluster.Model.Routes.Traefik.Steps;
+namespace Cluster.Traefik.Steps;
 
 /// <summary>Translates the middlewares that change the body of a response.</summary>
 internal static class BodyTranslation

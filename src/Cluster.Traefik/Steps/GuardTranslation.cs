@@ -1,6 +1,6 @@
 using Cluster.Model.Routes.Middlewares;
 
-namespace Cluster.Model.Routes.Traefik.Steps;
+namespace Cluster.Traefik.Steps;
 
 /// <summary>Translates the middlewares that decide who reaches a site.</summary>
 internal static class GuardTranslation

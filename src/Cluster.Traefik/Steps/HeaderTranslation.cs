@@ -1,6 +1,6 @@
 using Cluster.Model.Routes.Middlewares;
 
-namespace Cluster.Model.Routes.Traefik.Steps;
+namespace Cluster.Traefik.Steps;
 
 /// <summary>Translates one <c>headers</c> middleware for one port of a router.</summary>
 internal sealed class HeaderTranslation(

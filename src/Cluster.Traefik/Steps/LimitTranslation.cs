@@ -1,6 +1,6 @@
 using Cluster.Model.Routes.Middlewares;
 
-namespace Cluster.Model.Routes.Traefik.Steps;
+namespace Cluster.Traefik.Steps;
 
 /// <summary>Translates <c>ratelimit</c> and <c>inflightreq</c>.</summary>
 internal static class LimitTranslation

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Cluster.Model.Routes.Traefik.Steps;
+namespace Cluster.Traefik.Steps;
 
 /// <summary>
 /// Reads the options of one middleware, by their names after its type. It records the first problem, and which options

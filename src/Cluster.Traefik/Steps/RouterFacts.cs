@@ -1,4 +1,4 @@
-namespace Cluster.Model.Routes.Traefik.Steps;
+namespace Cluster.Traefik.Steps;
 
 /// <summary>What middlewares need to know about the router that uses them.</summary>
 /// <param name="Rule">The router's rule.</param>

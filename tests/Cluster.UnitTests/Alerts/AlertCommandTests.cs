@@ -2,7 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Cluster.Api.V1;
-using Cluster.Cli.Contexts;
+using Cluster.Client.Contexts;
 using Cluster.Metrics;
 using Cluster.Rpc;
 using Cluster.Testing.Connections;

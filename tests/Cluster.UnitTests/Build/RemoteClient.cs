@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Cluster.Cli.Contexts;
+using Cluster.Client.Contexts;
 using Cluster.UnitTests.Cli.Fakes;
 using Cluster.UnitTests.Manager;
 using UserRole = Cluster.Api.V1.UserRole;

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Cluster.Api.V1;
 using Cluster.Cli.CommandLine;
 using Cluster.Cli.Completion;
+using Cluster.Client.CommandLine;
 using Cluster.UnitTests.Cli.Fakes;
 using Xunit;
 using Task = System.Threading.Tasks.Task;

@@ -1,5 +1,5 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Images;
+using Cluster.Client.Images;
 using Xunit;
 
 namespace Cluster.UnitTests.Cli;

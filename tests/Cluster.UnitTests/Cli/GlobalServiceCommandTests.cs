@@ -1,6 +1,6 @@
 using Cluster.Api.Codec;
 using Cluster.Api.V1;
-using Cluster.Cli.Services;
+using Cluster.Client.Services;
 using Cluster.UnitTests.Cli.Fakes;
 using Xunit;
 using Task = System.Threading.Tasks.Task;

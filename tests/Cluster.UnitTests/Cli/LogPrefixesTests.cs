@@ -1,7 +1,7 @@
 using Cluster.Api.V1;
-using Cluster.Cli.CommandLine;
-using Cluster.Cli.Connection;
 using Cluster.Cli.Services;
+using Cluster.Client.CommandLine;
+using Cluster.Client.Connection;
 using Cluster.Model.Ids;
 using Cluster.UnitTests.Cli.Fakes;
 using Xunit;

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Cluster.Api.V1;
-using Cluster.Cli.Contexts;
+using Cluster.Client.Contexts;
 using Cluster.UnitTests.Cli.Fakes;
 using Xunit;
 using Task = System.Threading.Tasks.Task;

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
-using Cluster.Cli.CommandLine;
-using Cluster.Cli.Connection;
+using Cluster.Client.CommandLine;
+using Cluster.Client.Connection;
 using Xunit;
 
 namespace Cluster.UnitTests.Cli;

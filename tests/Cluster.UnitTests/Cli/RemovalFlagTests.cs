@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Cluster.Api.V1;
 using Cluster.Cli.CommandLine;
+using Cluster.Client.CommandLine;
 using Cluster.UnitTests.Cli.Fakes;
 using Xunit;
 using Task = System.Threading.Tasks.Task;

@@ -1,8 +1,8 @@
 using Cluster.Api.Codec;
 using Cluster.Api.V1;
-using Cluster.Cli.CommandLine;
-using Cluster.Cli.Services;
 using Cluster.Cli.Stacks;
+using Cluster.Client.CommandLine;
+using Cluster.Client.Services;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.UnitTests.Cli.Fakes;

@@ -1,5 +1,5 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Explanations;
+using Cluster.Client.Explanations;
 using Cluster.UnitTests.Cli.Fakes;
 using Grpc.Core;
 using Xunit;

@@ -3,9 +3,9 @@ using Cluster.Control.Clones;
 using Cluster.Control.Git;
 using Cluster.Control.OneOffs;
 using Cluster.Model.Objects;
-using Cluster.Model.Routes.Traefik;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
+using Cluster.Traefik;
 using Xunit;
 using static Cluster.UnitTests.Clones.CloneScene;
 

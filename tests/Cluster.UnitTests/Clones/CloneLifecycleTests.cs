@@ -1,5 +1,5 @@
 using Cluster.Api.Codec;
-using Cluster.Cli.Backups.Catalog;
+using Cluster.Backups.Catalog;
 using Cluster.Control.Api;
 using Cluster.Control.Clones;
 using Cluster.Control.NodeFailures;

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Cluster.Cli.CommandLine;
+using Cluster.Client.CommandLine;
 using Cluster.Daemon;
 
 namespace Cluster.UnitTests.Compatibility;

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Cluster.Cli.CommandLine;
+using Cluster.Client.CommandLine;
 using Cluster.Dashboard;
 using Cluster.Dashboard.Volumes;
 using Xunit;

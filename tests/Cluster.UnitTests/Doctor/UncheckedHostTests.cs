@@ -1,4 +1,4 @@
-using Cluster.Cli.Setup;
+using Cluster.Setup;
 using Cluster.UnitTests.Cli.Fakes;
 using Xunit;
 

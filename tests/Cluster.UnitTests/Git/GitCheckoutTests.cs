@@ -1,5 +1,5 @@
-using Cluster.Cli.CommandLine;
 using Cluster.Cli.Git;
+using Cluster.Client.CommandLine;
 using Cluster.Compose;
 using Cluster.Model.Git;
 using Xunit;

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Cluster.Cli.CommandLine;
-using Cluster.Cli.Identities;
+using Cluster.Backups;
+using Cluster.Client.CommandLine;
 using Cluster.UnitTests.Cli.Fakes;
 using Cluster.UnitTests.Node.Lifecycle;
 using Xunit;

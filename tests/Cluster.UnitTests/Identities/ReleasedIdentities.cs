@@ -1,7 +1,7 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Cluster.Api.V1;
-using Cluster.Cli.Contexts;
+using Cluster.Client.Contexts;
 using Cluster.Model;
 using Cluster.Rpc;
 using Cluster.UnitTests.Cli.Fakes;

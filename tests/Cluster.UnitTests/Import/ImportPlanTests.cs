@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
-using Cluster.Cli.CommandLine;
-using Cluster.Cli.Import.Planning;
-using Cluster.Cli.Import.Source;
-using Cluster.Cli.Import.Translation;
+using Cluster.Client.CommandLine;
+using Cluster.Import.Planning;
+using Cluster.Import.Source;
+using Cluster.Import.Translation;
 using Cluster.Model.Import;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
-using Cluster.Cli.Import.Planning;
-using Cluster.Cli.Import.Source;
-using Cluster.Cli.Import.Translation;
+using Cluster.Import.Planning;
+using Cluster.Import.Source;
+using Cluster.Import.Translation;
 using Cluster.Model.Ids;
 using Cluster.Model.Import;
 using Cluster.Model.Objects;

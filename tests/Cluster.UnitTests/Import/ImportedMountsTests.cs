@@ -1,5 +1,5 @@
-using Cluster.Cli.Import.Translation;
 using Cluster.Control.Api;
+using Cluster.Import.Translation;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 using Cluster.Testing.Control;

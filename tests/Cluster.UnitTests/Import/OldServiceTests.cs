@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using Cluster.Cli.Import.Source;
-using Cluster.Cli.Import.Translation;
+using Cluster.Import.Source;
+using Cluster.Import.Translation;
 using Xunit;
 using static Cluster.UnitTests.Import.ImportScene;
 

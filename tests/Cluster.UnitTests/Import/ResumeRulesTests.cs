@@ -1,6 +1,6 @@
-using Cluster.Cli.Import.Progress;
-using Cluster.Cli.Import.Source;
-using Cluster.Cli.Import.Translation;
+using Cluster.Import.Progress;
+using Cluster.Import.Source;
+using Cluster.Import.Translation;
 using Xunit;
 using static Cluster.UnitTests.Import.ImportScene;
 

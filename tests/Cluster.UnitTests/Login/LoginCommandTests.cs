@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Cluster.Cli.CommandLine;
+using Cluster.Client.CommandLine;
 using Cluster.Model.Login;
 using Cluster.Testing;
 using Cluster.UnitTests.Cli.Fakes;

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Cluster.Agent.Session;
 using Cluster.Api.V1;
-using Cluster.Cli.Contexts;
+using Cluster.Client.Contexts;
 using Cluster.Model.Certificates;
 using Cluster.Rpc;
 using Cluster.UnitTests.Cli.Fakes;

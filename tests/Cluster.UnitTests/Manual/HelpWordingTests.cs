@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
 using Cluster.Cli.CommandLine;
+using Cluster.Client.CommandLine;
 using Cluster.Daemon;
 using Xunit;
 

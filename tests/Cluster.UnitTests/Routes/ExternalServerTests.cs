@@ -1,6 +1,6 @@
 using System.Net;
 using Cluster.Model.Routes;
-using Cluster.Model.Routes.Traefik;
+using Cluster.Traefik;
 using Xunit;
 
 namespace Cluster.UnitTests.Routes;

@@ -1,5 +1,5 @@
 using Cluster.Model.Routes;
-using Cluster.Model.Routes.Traefik;
+using Cluster.Traefik;
 using Xunit;
 
 namespace Cluster.UnitTests.Routes;

@@ -1,6 +1,7 @@
 using System.CommandLine;
-using Cluster.Cli.CommandLine;
 using Cluster.Cli.Routes;
+using Cluster.Client.CommandLine;
+using Cluster.Client.Routes;
 using Cluster.Model.Routes;
 using Cluster.Model.Specs;
 using Cluster.Model.States;

@@ -3,9 +3,9 @@ using Cluster.Control.Routes;
 using Cluster.Model;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
-using Cluster.Model.Routes.Traefik;
 using Cluster.Model.Specs;
 using Cluster.Testing.Control;
+using Cluster.Traefik;
 using Xunit;
 using static Cluster.UnitTests.Routes.TraefikCluster;
 
@@ -33,7 +33,7 @@ public sealed class TraefikChecksTests
     [InlineData(Open, "http.routers.all.rule=PathPrefix(`/admin`)", "http.routers.all.middlewares=sso")]
     public void Refuses_every_way_to_remove_a_traefik_that_protects_a_site(string arguments, params string[] labels)
     {
-        StackId proxy = Deploy("proxy", TraefikService.Stop(Traefik("80:80", arguments, labels)));
+        StackId proxy = Deploy("proxy", TraefikService.Stop(TraefikCluster.Traefik("80:80", arguments, labels)));
         Deploy("app", Site());
         ServiceSpec replacement = Service("door");
         ClusterError[] refusals =
@@ -55,7 +55,7 @@ public sealed class TraefikChecksTests
     [Fact]
     public void Scaling_a_private_traefik_to_zero_does_not_publish_its_sites()
     {
-        Deploy("app", Traefik("", Open) with { Labels = Labels.Empty }, Site());
+        Deploy("app", TraefikCluster.Traefik("", Open) with { Labels = Labels.Empty }, Site());
         _scene.Refuses(t => ServiceCommands.Update(t, Door.Id, Door.Meta.Version, Door.Spec with { Replicas = 0 }));
         Assert.Empty(RouteCommands.TableOf(_scene.State).Services);
     }
@@ -63,7 +63,7 @@ public sealed class TraefikChecksTests
     [Fact]
     public void Removes_a_traefik_together_with_its_sites()
     {
-        StackId stack = Deploy("app", TraefikService.Stop(Traefik("80:80", Guarded)), Site());
+        StackId stack = Deploy("app", TraefikService.Stop(TraefikCluster.Traefik("80:80", Guarded)), Site());
         _scene.Do(t => StackCommands.Remove(t, stack));
         Assert.Empty(RouteCommands.TableOf(_scene.State).Services);
     }
@@ -71,7 +71,7 @@ public sealed class TraefikChecksTests
     [Fact]
     public void Removes_a_traefik_that_protects_nothing()
     {
-        Deploy("app", TraefikService.Stop(Traefik("80:80", Open)), Site());
+        Deploy("app", TraefikService.Stop(TraefikCluster.Traefik("80:80", Open)), Site());
         _scene.Do(t => ServiceCommands.Remove(t, Door.Id));
         Assert.Equal("site", Assert.Single(RouteCommands.TableOf(_scene.State).Services).Name);
     }

@@ -4,10 +4,10 @@ using Cluster.Model.Ids;
 using Cluster.Model.Parsing;
 using Cluster.Model.Routes;
 using Cluster.Model.Routes.Middlewares;
-using Cluster.Model.Routes.Traefik;
 using Cluster.Model.Specs;
 using Cluster.Proxy.Http;
 using Cluster.Proxy.Routing;
+using Cluster.Traefik;
 using Microsoft.AspNetCore.Http;
 
 namespace Cluster.UnitTests.Routes;

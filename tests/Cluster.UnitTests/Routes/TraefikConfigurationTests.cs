@@ -1,6 +1,6 @@
-using Cluster.Model.Routes.Traefik;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
+using Cluster.Traefik;
 using Xunit;
 using static Cluster.UnitTests.Routes.TraefikCluster;
 
@@ -37,7 +37,7 @@ public sealed class TraefikConfigurationTests
     [InlineData("site site", Ports, Usual + " --providers.docker.swarmMode=true")]
     public void Entry_points_apply_to_their_routers(string expected, string ports, string arguments)
     {
-        ServiceSpec traefik = Traefik(ports, arguments);
+        ServiceSpec traefik = TraefikCluster.Traefik(ports, arguments);
         Assert.Equal(expected, new TraefikCluster(Site(), traefik).VisitBoth("a.org"));
         Assert.Equal(expected, new TraefikCluster(Site(), TraefikService.Stop(traefik)).VisitBoth("a.org"));
     }
@@ -50,13 +50,13 @@ public sealed class TraefikConfigurationTests
     public void A_traefik_that_an_earlier_release_stopped_keeps_its_guards(string expected, string arguments) =>
         Assert.Equal(
             expected,
-            new TraefikCluster(Site(), Traefik("", arguments) with { Replicas = 0 }).VisitBoth("a.org")
+            new TraefikCluster(Site(), TraefikCluster.Traefik("", arguments) with { Replicas = 0 }).VisitBoth("a.org")
         );
 
     [Fact]
     public void The_published_port_counts_and_not_the_name()
     {
-        ServiceSpec traefik = Traefik("80:81", Usual + " --entrypoints.public.address=:81");
+        ServiceSpec traefik = TraefikCluster.Traefik("80:81", Usual + " --entrypoints.public.address=:81");
         Assert.Equal(
             "404",
             new TraefikCluster(Site("http.routers.site.entrypoints=web"), traefik).Visit("http://a.org")
@@ -78,7 +78,7 @@ public sealed class TraefikConfigurationTests
     {
         TraefikCluster cluster = new(
             Site("zone=inner"),
-            Traefik(Ports, $"{Usual} --providers.swarm.constraints={constraints}")
+            TraefikCluster.Traefik(Ports, $"{Usual} --providers.swarm.constraints={constraints}")
         );
         Assert.Equal(expected, cluster.Visit("http://a.org"));
     }
@@ -89,8 +89,8 @@ public sealed class TraefikConfigurationTests
         const string Zone = Usual + " --providers.swarm.constraints=Label(`traefik.zone`,";
         TraefikCluster cluster = new(
             Site("zone=inner"),
-            Traefik(Ports, Zone + "`outer`)"),
-            Traefik("8085:80", Zone + "`inner`)")
+            TraefikCluster.Traefik(Ports, Zone + "`outer`)"),
+            TraefikCluster.Traefik("8085:80", Zone + "`inner`)")
         );
         Assert.Equal("404 404", cluster.VisitBoth("a.org"));
     }
@@ -110,7 +110,7 @@ public sealed class TraefikConfigurationTests
         };
         Assert.Equal(
             "401 404",
-            new TraefikCluster(Site(), Traefik(Ports, "") with { Container = container }).VisitBoth("a.org")
+            new TraefikCluster(Site(), TraefikCluster.Traefik(Ports, "") with { Container = container }).VisitBoth("a.org")
         );
     }
 
@@ -128,7 +128,7 @@ public sealed class TraefikConfigurationTests
         string mounted
     )
     {
-        ServiceSpec traefik = Traefik(Ports, arguments);
+        ServiceSpec traefik = TraefikCluster.Traefik(Ports, arguments);
         Mount mount = new()
         {
             Type = MountType.Bind,
@@ -150,7 +150,7 @@ public sealed class TraefikConfigurationTests
         TraefikCluster cluster = new(
             Site(),
             Service("copy", "http.routers.site.rule=Host(`b.org`)"),
-            Traefik(Ports, Usual)
+            TraefikCluster.Traefik(Ports, Usual)
         );
         Assert.Equal("403 403", cluster.VisitBoth("a.org"));
         Assert.Equal("403 403", cluster.VisitBoth("b.org"));
@@ -162,7 +162,7 @@ public sealed class TraefikConfigurationTests
         TraefikCluster cluster = new(
             Site("http.routers.site.rule=PathPrefix(`/`)"),
             Service("admin", "http.routers.admin.middlewares=login"),
-            Traefik(Ports, Usual + " --providers.swarm.defaultRule=Host(`{{.Name}}.a.org`)")
+            TraefikCluster.Traefik(Ports, Usual + " --providers.swarm.defaultRule=Host(`{{.Name}}.a.org`)")
         );
         Assert.Equal("403 403", cluster.VisitBoth("admin.a.org"));
         Assert.Equal("site site", cluster.VisitBoth("a.org"));

@@ -1,7 +1,7 @@
 using Cluster.Control.Routes;
 using Cluster.Model.Routes;
-using Cluster.Model.Routes.Traefik;
 using Cluster.Model.Specs;
+using Cluster.Traefik;
 using Xunit;
 using static Cluster.UnitTests.Routes.TraefikCluster;
 using static Cluster.UnitTests.Routes.TraefikScene;
@@ -158,7 +158,7 @@ public sealed class TraefikDefaultsTests
     [Fact]
     public void A_tcp_router_takes_no_port_that_is_in_use()
     {
-        ServiceSpec publisher = Service("old") with { Ports = Traefik("5432:1", "").Ports };
+        ServiceSpec publisher = Service("old") with { Ports = TraefikCluster.Traefik("5432:1", "").Ports };
         Assert.Contains(
             "service old publishes",
             _scene.Deploy(Door(Database), publisher, TcpService("enable=true")).Notes,

@@ -1,6 +1,6 @@
 using Cluster.Model.Routes;
-using Cluster.Model.Routes.Traefik;
 using Cluster.Model.Specs;
+using Cluster.Traefik;
 using Xunit;
 
 namespace Cluster.UnitTests.Routes;

@@ -55,7 +55,7 @@ public sealed class TraefikRuleTests
     [InlineData("traefik:latest", "", "HostRegexp(`{name}.org`)", "app")]
     public void Reads_the_syntax_of_the_traefik_service(string image, string argument, string rule, string expected)
     {
-        ServiceSpec traefik = Traefik("80:80", $"--entrypoints.web.address=:80 {argument}");
+        ServiceSpec traefik = TraefikCluster.Traefik("80:80", $"--entrypoints.web.address=:80 {argument}");
         traefik = traefik with { Container = traefik.Container with { Image = image } };
         Assert.Equal(expected, new TraefikCluster(isExtended: true, traefik, Router(rule)).Visit("http://a.org/"));
     }

@@ -4,10 +4,10 @@ using Cluster.Control.Routes;
 using Cluster.Model;
 using Cluster.Model.Objects;
 using Cluster.Model.Routes;
-using Cluster.Model.Routes.Traefik;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 using Cluster.Testing.Control;
+using Cluster.Traefik;
 
 namespace Cluster.UnitTests.Routes;
 

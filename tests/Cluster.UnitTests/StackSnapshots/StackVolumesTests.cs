@@ -1,7 +1,7 @@
 using Cluster.Api.V1;
-using Cluster.Cli.CommandLine;
 using Cluster.Cli.Stacks.Snapshots;
-using Cluster.Cli.Volumes;
+using Cluster.Client.CommandLine;
+using Cluster.Client.Volumes;
 using Cluster.Model.Objects;
 using Xunit;
 using Mount = Cluster.Model.Specs.Mount;

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Cluster.Agent.Runtime;
 using Cluster.Agent.Session;
-using Cluster.Cli.Contexts;
+using Cluster.Client.Contexts;
 using Cluster.Model.Certificates;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;

@@ -1,6 +1,6 @@
 using Cluster.Api.V1;
-using Cluster.Cli.CommandLine;
-using Cluster.Cli.Volumes;
+using Cluster.Client.CommandLine;
+using Cluster.Client.Volumes;
 using Xunit;
 
 namespace Cluster.UnitTests.Volumes;

@@ -1,7 +1,9 @@
-using Cluster.Cli.Backups.Catalog;
+using Cluster.Backups.Catalog;
+using Cluster.Backups.Drills;
+using Cluster.Backups.Scheduling;
+using Cluster.Backups.Volumes;
 using Cluster.Cli.Backups.Scheduling;
 using Cluster.Cli.Services.Flags;
-using Cluster.Cli.Volumes.Backups;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.Validation;

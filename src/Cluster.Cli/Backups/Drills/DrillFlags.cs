@@ -1,4 +1,5 @@
 using System.CommandLine.Parsing;
+using Cluster.Backups.Drills;
 
 namespace Cluster.Cli.Backups.Drills;
 

@@ -1,6 +1,7 @@
-using Cluster.Cli.Backups.Catalog;
-using Cluster.Cli.Backups.Scheduling;
-using Cluster.Cli.Volumes.Backups;
+using Cluster.Backups.Catalog;
+using Cluster.Backups.Drills;
+using Cluster.Backups.Scheduling;
+using Cluster.Backups.Volumes;
 using Cluster.Model.Backups;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;

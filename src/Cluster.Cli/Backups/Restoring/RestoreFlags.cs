@@ -1,5 +1,5 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Backups.Catalog;
+using Cluster.Backups.Restoring;
 
 namespace Cluster.Cli.Backups.Restoring;
 

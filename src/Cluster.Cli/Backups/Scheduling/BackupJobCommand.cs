@@ -1,4 +1,5 @@
-using Cluster.Cli.Backups.Catalog;
+using Cluster.Backups.Catalog;
+using Cluster.Backups.Scheduling;
 
 namespace Cluster.Cli.Backups.Scheduling;
 

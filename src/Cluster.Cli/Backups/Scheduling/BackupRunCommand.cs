@@ -1,3 +1,4 @@
+using Cluster.Backups.Scheduling;
 using Cluster.Model.Objects;
 
 namespace Cluster.Cli.Backups.Scheduling;

@@ -1,7 +1,9 @@
 using System.Security.Cryptography;
 using System.Text;
-using Cluster.Cli.Backups.Catalog;
-using Cluster.Cli.Backups.Drills;
+using Cluster.Backups.Catalog;
+using Cluster.Backups.Drills;
+using Cluster.Backups.Scheduling;
+using Cluster.Backups.Volumes;
 using Cluster.Cli.Services.Flags;
 using Cluster.Cli.Volumes.Backups;
 using Cluster.Model;

@@ -1,6 +1,7 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Backups.Drills;
-using Cluster.Cli.Explanations;
+using Cluster.Backups.Drills;
+using Cluster.Backups.Scheduling;
+using Cluster.Client.Explanations;
 using Cluster.Model.Objects;
 using Cluster.Model.Time;
 using JobRun = Cluster.Model.Objects.JobRun;

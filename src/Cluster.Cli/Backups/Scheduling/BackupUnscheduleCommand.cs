@@ -1,5 +1,6 @@
-using Cluster.Cli.Backups.Drills;
-using Cluster.Cli.Volumes.Backups;
+using Cluster.Backups.Drills;
+using Cluster.Backups.Scheduling;
+using Cluster.Backups.Volumes;
 using Cluster.Model.Objects;
 
 namespace Cluster.Cli.Backups.Scheduling;

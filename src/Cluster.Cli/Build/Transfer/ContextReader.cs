@@ -1,6 +1,8 @@
 using System.Text;
 using Cluster.Api.V1;
 using Cluster.Cli.Containers.Copying;
+using Cluster.Client;
+using Cluster.Client.Build.Transfer;
 
 namespace Cluster.Cli.Build.Transfer;
 

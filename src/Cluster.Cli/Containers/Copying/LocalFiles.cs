@@ -1,3 +1,5 @@
+using Cluster.Client;
+
 namespace Cluster.Cli.Containers.Copying;
 
 /// <summary>Reads and sets the attributes of local files that Linux has, as far as this system has them too.</summary>

@@ -1,5 +1,7 @@
 using Cluster.Api.V1;
 using Cluster.Cli.Volumes;
+using Cluster.Client.Stacks;
+using Cluster.Client.Volumes;
 using Grpc.Core;
 
 namespace Cluster.Cli.Stacks.Snapshots;

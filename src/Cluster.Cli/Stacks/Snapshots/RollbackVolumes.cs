@@ -1,5 +1,5 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Volumes;
+using Cluster.Client.Volumes;
 
 namespace Cluster.Cli.Stacks.Snapshots;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Cluster.Api.V1;
-using Cluster.Cli.Volumes;
+using Cluster.Client.Volumes;
 using Grpc.Core;
 
 namespace Cluster.Cli.Stacks.Snapshots;

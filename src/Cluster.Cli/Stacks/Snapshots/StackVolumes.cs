@@ -1,5 +1,6 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Volumes;
+using Cluster.Client.Stacks;
+using Cluster.Client.Volumes;
 using Cluster.Model.Objects;
 using Cluster.Model.States;
 using Grpc.Core;

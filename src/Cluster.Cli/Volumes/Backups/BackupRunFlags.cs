@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using Cluster.Cli.Backups.Catalog;
+using Cluster.Backups.Catalog;
 
 namespace Cluster.Cli.Volumes.Backups;
 

@@ -1,3 +1,4 @@
+using Cluster.Backups.Volumes;
 using Cluster.Model.Volumes;
 
 namespace Cluster.Cli.Volumes.Backups;

@@ -1,3 +1,5 @@
+using Cluster.Backups.Volumes;
+using Cluster.Client.Volumes;
 using Cluster.Model.Backups;
 using Cluster.Model.Objects;
 

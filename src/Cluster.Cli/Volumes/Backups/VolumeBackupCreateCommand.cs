@@ -1,6 +1,8 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Services;
+using Cluster.Backups.Volumes;
 using Cluster.Cli.Services.Flags;
+using Cluster.Client.Services;
+using Cluster.Client.Volumes;
 using Cluster.Model.Validation;
 using Cluster.Model.Volumes;
 using ServiceSpec = Cluster.Model.Specs.ServiceSpec;

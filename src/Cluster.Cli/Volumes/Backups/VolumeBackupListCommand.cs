@@ -1,3 +1,6 @@
+using Cluster.Backups.Volumes;
+using Cluster.Client.Volumes;
+
 namespace Cluster.Cli.Volumes.Backups;
 
 /// <summary><c>volume backup ls</c>: lists the backups of a volume, oldest first.</summary>

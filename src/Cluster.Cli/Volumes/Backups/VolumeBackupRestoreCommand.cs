@@ -1,4 +1,6 @@
 using Cluster.Api.V1;
+using Cluster.Backups.Volumes;
+using Cluster.Client.Volumes;
 using Grpc.Core;
 using VolumeSnapshotNames = Cluster.Model.Volumes.VolumeSnapshotNames;
 

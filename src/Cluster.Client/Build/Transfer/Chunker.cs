@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 
-namespace Cluster.Cli.Build.Transfer;
+namespace Cluster.Client.Build.Transfer;
 
 /// <summary>
 /// Cuts content into chunks at positions that depend on the bytes before them (a gear hash). An insertion therefore

@@ -1,6 +1,6 @@
 using Cluster.Api.V1;
 
-namespace Cluster.Cli.Build.Transfer;
+namespace Cluster.Client.Build.Transfer;
 
 /// <summary>One item of a transfer before it is hashed: the start of a file, or else a chunk.</summary>
 internal readonly record struct ContentPart(TransferFile? File, byte[] Chunk)

@@ -1,6 +1,6 @@
 using Grpc.Core;
 
-namespace Cluster.Cli.Build.Transfer;
+namespace Cluster.Client.Build.Transfer;
 
 /// <summary>
 /// Repeats a build or a load whose connection was lost. That is cheap on the same manager, which has kept the chunks

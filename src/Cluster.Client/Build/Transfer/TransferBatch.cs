@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using Cluster.Api.V1;
 using Google.Protobuf;
 
-namespace Cluster.Cli.Build.Transfer;
+namespace Cluster.Client.Build.Transfer;
 
 /// <summary>
 /// One offer with all the bytes that it stands for. What is sent is therefore exactly what was hashed, even if a file

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Cluster.Cli.Build.Transfer;
+namespace Cluster.Client.Build.Transfer;
 
 /// <summary>
 /// Shows one transfer on standard error. A terminal gets one line that is redrawn, and a log gets a new line every few

@@ -2,7 +2,7 @@ using System.Threading.Channels;
 using Cluster.Api.V1;
 using Google.Protobuf;
 
-namespace Cluster.Cli.Build.Transfer;
+namespace Cluster.Client.Build.Transfer;
 
 /// <summary>The sending end of one transfer of transfers.proto.</summary>
 /// <param name="sendAsync">Sends a message to the manager.</param>

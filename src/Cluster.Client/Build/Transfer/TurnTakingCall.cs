@@ -1,6 +1,6 @@
 using Grpc.Core;
 
-namespace Cluster.Cli.Build.Transfer;
+namespace Cluster.Client.Build.Transfer;
 
 /// <summary>
 /// A streaming call in which the server responds only to what it has read completely. A write of the gRPC package may

@@ -1,7 +1,7 @@
-using Cluster.Cli.Backups.Catalog;
-using Cluster.Cli.Backups.Drills;
-using Cluster.Cli.CommandLine;
-using Cluster.Cli.Volumes.Backups;
+using Cluster.Backups.Catalog;
+using Cluster.Backups.Drills;
+using Cluster.Backups.Volumes;
+using Cluster.Client.CommandLine;
 using Cluster.Model.Volumes;
 using Xunit;
 

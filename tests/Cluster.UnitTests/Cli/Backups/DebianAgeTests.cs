@@ -64,7 +64,7 @@ public sealed class DebianAgeTests : IDisposable
         await RunAsync("", "age", "--armor", "-r", AgeKeys.Recipient, "-o", At("b"), At("clear"));
         string text = "\r\n" + (await File.ReadAllTextAsync(At("b"))).ReplaceLineEndings(" \r\n");
         await File.WriteAllTextAsync(At("b"), text);
-        Cluster.Cli.Backups.BackupFile backup = new(At("b"));
+        Cluster.Backups.BackupFile backup = new(At("b"));
         Assert.True(backup.Unlock([X25519Identity.Parse(AgeKeys.Identity)!]));
         Assert.Equal(content, ReadAll());
         await File.WriteAllTextAsync(At("b"), text[..^1000]);

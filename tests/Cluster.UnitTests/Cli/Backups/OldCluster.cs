@@ -1,4 +1,4 @@
-using Cluster.Cli.Backups.Catalog;
+using Cluster.Backups.Catalog;
 using Cluster.Model.Ids;
 using Cluster.Model.Specs;
 using Cluster.Model.States;

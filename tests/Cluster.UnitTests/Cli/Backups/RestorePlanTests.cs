@@ -1,5 +1,5 @@
-using Cluster.Cli.Backups.Catalog;
-using Cluster.Cli.Backups.Restoring;
+using Cluster.Backups.Catalog;
+using Cluster.Backups.Restoring;
 using Cluster.Model.Backups;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;

@@ -1,5 +1,5 @@
-using Cluster.Cli.Backups.Catalog;
-using Cluster.Cli.Backups.Scheduling;
+using Cluster.Backups.Catalog;
+using Cluster.Backups.Scheduling;
 using Cluster.Control.Api;
 using Cluster.Model.Objects;
 using Cluster.UnitTests.Clones;

@@ -1,4 +1,4 @@
-using Cluster.Cli.Backups.Scheduling;
+using Cluster.Backups.Scheduling;
 using Cluster.Model.Ids;
 using Cluster.Model.States;
 using Xunit;

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Cluster.Cli.CommandLine;
+using Cluster.Client.CommandLine;
 using Cluster.UnitTests.Cli.Fakes;
 
 namespace Cluster.UnitTests.Cli.Dashboard;

@@ -2,6 +2,7 @@ using System.Text;
 using Cluster.Agent.Volumes;
 using Cluster.Api.V1;
 using Cluster.Cli.CommandLine;
+using Cluster.Client.CommandLine;
 using Cluster.Rpc.Server;
 using Cluster.UnitTests.Agent.Standalone;
 using Grpc.Core;

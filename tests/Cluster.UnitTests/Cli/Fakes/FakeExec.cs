@@ -1,6 +1,6 @@
 using System.Text;
 using Cluster.Api.V1;
-using Cluster.Cli.Terminals;
+using Cluster.Client.CommandLine;
 using Google.Protobuf;
 using Grpc.Core;
 using Task = System.Threading.Tasks.Task;

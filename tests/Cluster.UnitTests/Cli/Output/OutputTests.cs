@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using Cluster.Cli.CommandLine;
 using Cluster.Cli.Output;
+using Cluster.Client.CommandLine;
 using Cluster.DockerFormat;
 using Xunit;
 

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using Cluster.Api.V1;
-using Cluster.Cli.Output;
+using Cluster.Client.Output;
 using Cluster.UnitTests.Cli.Fakes;
 using Xunit;
 using Task = System.Threading.Tasks.Task;

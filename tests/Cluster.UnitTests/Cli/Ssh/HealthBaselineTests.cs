@@ -1,8 +1,8 @@
 using Cluster.Api.V1;
-using Cluster.Cli.CommandLine;
-using Cluster.Cli.Connection;
-using Cluster.Cli.Maintenance;
-using Cluster.Cli.Ssh;
+using Cluster.Client.CommandLine;
+using Cluster.Client.Connection;
+using Cluster.Client.Ssh;
+using Cluster.Setup.Maintenance;
 using Cluster.UnitTests.Cli.Fakes;
 using Xunit;
 using Task = System.Threading.Tasks.Task;

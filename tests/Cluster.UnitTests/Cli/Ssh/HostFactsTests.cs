@@ -1,5 +1,5 @@
 using System.Net;
-using Cluster.Cli.Setup;
+using Cluster.Setup;
 using Xunit;
 
 namespace Cluster.UnitTests.Cli.Ssh;

@@ -1,5 +1,5 @@
-using Cluster.Cli.CommandLine;
-using Cluster.Cli.Ssh;
+using Cluster.Client.CommandLine;
+using Cluster.Client.Ssh;
 using Xunit;
 
 namespace Cluster.UnitTests.Cli.Ssh;

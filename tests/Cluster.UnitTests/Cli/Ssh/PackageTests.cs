@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using Cluster.Api.V1;
-using Cluster.Cli.CommandLine;
-using Cluster.Cli.Maintenance;
-using Cluster.Cli.Setup;
+using Cluster.Client.CommandLine;
+using Cluster.Setup;
+using Cluster.Setup.Maintenance;
 using Xunit;
 using ApiNode = Cluster.Api.V1.Node;
 using Task = System.Threading.Tasks.Task;

@@ -1,5 +1,5 @@
 using Cluster.Api.V1;
-using Cluster.Cli.Maintenance;
+using Cluster.Setup.Maintenance;
 using Xunit;
 using ApiNode = Cluster.Api.V1.Node;
 

@@ -1,6 +1,6 @@
-using Cluster.Cli.CommandLine;
-using Cluster.Cli.Setup;
-using Cluster.Cli.Ssh;
+using Cluster.Client.CommandLine;
+using Cluster.Client.Ssh;
+using Cluster.Setup;
 using Xunit;
 
 namespace Cluster.UnitTests.Cli.Ssh;

@@ -1,5 +1,5 @@
-using Cluster.Cli.Contexts;
-using Cluster.Cli.Ssh;
+using Cluster.Client.Contexts;
+using Cluster.Client.Ssh;
 using Cluster.UnitTests.Cli.Fakes;
 using Xunit;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using Cluster.Cli.Import.Data;
+using Cluster.Import.Data;
 using Xunit;
 
 namespace Cluster.UnitTests.Import.Data;

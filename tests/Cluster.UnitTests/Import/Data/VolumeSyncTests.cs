@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.IO.MemoryMappedFiles;
-using Cluster.Cli.CommandLine;
-using Cluster.Cli.Import.Data;
-using Cluster.Cli.Ssh;
+using Cluster.Client.CommandLine;
+using Cluster.Client.Ssh;
+using Cluster.Import.Data;
 using Cluster.Model.Specs;
 using Cluster.UnitTests.Volumes;
 using Xunit;

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
-using Cluster.Cli.Import.Translation;
 using Cluster.Compose;
 using Cluster.Control.Api;
+using Cluster.Import.Translation;
 using Cluster.Model.Specs;
 using Cluster.Testing.Control;
 using Cluster.UnitTests.Architecture;

@@ -6,11 +6,11 @@ using Cluster.Model;
 using Cluster.Model.Addresses;
 using Cluster.Model.Ids;
 using Cluster.Model.Routes;
-using Cluster.Model.Routes.Traefik;
 using Cluster.Model.Specs;
 using Cluster.Proxy.Hosting;
 using Cluster.Store;
 using Cluster.Testing.Control;
+using Cluster.Traefik;
 using Google.Protobuf;
 using V1 = Cluster.Api.V1;
 
@@ -61,7 +61,7 @@ internal sealed class MigratedCluster(Sample sample, Sandbox sandbox) : IAsyncDi
     public ValueTask DisposeAsync() => _proxy.DisposeAsync();
 
     private static StackSpec WithoutTraefik(StackSpec stack) =>
-        Cluster.Cli.Routes.TraefikStacks.WithStopped(
+        Cluster.Client.Routes.TraefikStacks.WithStopped(
             stack,
             [.. stack.Services.Where(TraefikService.IsTraefik).Select(static service => service.Name)]
         );

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Text;
-using Cluster.Cli.CommandLine;
 using Cluster.Cli.Routes;
+using Cluster.Client.CommandLine;
 using Cluster.Control.Api;
 using Cluster.Model;
 using Cluster.Model.Routes;

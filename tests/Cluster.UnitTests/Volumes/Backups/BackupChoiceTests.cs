@@ -1,5 +1,5 @@
-using Cluster.Cli.CommandLine;
-using Cluster.Cli.Volumes.Backups;
+using Cluster.Backups.Volumes;
+using Cluster.Client.CommandLine;
 using Cluster.Model.Specs;
 using Cluster.Model.Volumes;
 using Xunit;

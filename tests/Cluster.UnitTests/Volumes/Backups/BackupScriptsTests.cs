@@ -1,4 +1,4 @@
-using Cluster.Cli.Volumes.Backups;
+using Cluster.Backups.Volumes;
 using Cluster.Model.Specs;
 using Cluster.Model.Volumes;
 using Xunit;

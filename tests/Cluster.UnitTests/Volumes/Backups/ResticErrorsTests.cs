@@ -1,4 +1,4 @@
-using Cluster.Cli.Volumes.Backups;
+using Cluster.Backups.Volumes;
 using Xunit;
 
 namespace Cluster.UnitTests.Volumes.Backups;

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Cluster.Cli.Volumes.Backups;
+using Cluster.Backups.Volumes;
 using Cluster.Model.Specs;
 using Cluster.Model.Volumes;
 using Xunit;

@@ -1,5 +1,6 @@
-using Cluster.Cli.Backups.Catalog;
+using Cluster.Backups.Catalog;
 using Cluster.Cli.CommandLine;
+using Cluster.Client.CommandLine;
 using Cluster.Model.Volumes;
 using Xunit;
 

@@ -1,7 +1,7 @@
-using Cluster.Cli.Backups.Catalog;
-using Cluster.Cli.Backups.Drills;
-using Cluster.Cli.Backups.Scheduling;
-using Cluster.Cli.CommandLine;
+using Cluster.Backups.Catalog;
+using Cluster.Backups.Drills;
+using Cluster.Backups.Scheduling;
+using Cluster.Client.CommandLine;
 using Cluster.Control.Api;
 using Cluster.Model.Specs;
 using Cluster.Model.States;

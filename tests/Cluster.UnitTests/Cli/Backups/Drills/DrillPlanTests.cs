@@ -1,6 +1,6 @@
-using Cluster.Cli.Backups.Catalog;
-using Cluster.Cli.Backups.Drills;
-using Cluster.Cli.CommandLine;
+using Cluster.Backups.Catalog;
+using Cluster.Backups.Drills;
+using Cluster.Client.CommandLine;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;

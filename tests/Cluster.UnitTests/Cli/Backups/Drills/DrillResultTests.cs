@@ -1,5 +1,5 @@
-using Cluster.Cli.Backups.Drills;
-using Cluster.Cli.CommandLine;
+using Cluster.Backups.Drills;
+using Cluster.Client.CommandLine;
 using Cluster.Manager.Metrics;
 using Cluster.Metrics;
 using Cluster.Model.Backups;

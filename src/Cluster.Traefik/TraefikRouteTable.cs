@@ -12,9 +12,15 @@ public static class TraefikRouteTable
     /// <param name="isExtended">See <see cref="RouteSettings.IsTraefikExtended"/>.</param>
     /// <param name="files">The configs of Traefik services.</param>
     public static RouteTable Of(
-        IReadOnlyList<(ServiceId Id, ServiceSpec Spec)> services, bool readsLabels, bool isExtended = false, TraefikFileLookup? files = null)
+        IReadOnlyList<(ServiceId Id, ServiceSpec Spec)> services,
+        bool readsLabels,
+        bool isExtended = false,
+        TraefikFileLookup? files = null
+    )
     {
-        TraefikRoutes? traefik = readsLabels ? new([.. services.Select(static service => service.Spec)], isExtended, files) : null;
+        TraefikRoutes? traefik = readsLabels
+            ? new([.. services.Select(static service => service.Spec)], isExtended, files)
+            : null;
         RouteTable table = RouteTable.Of(services, (spec, remarks) => traefik?.Read(spec, remarks) ?? []);
         return table with { EntryPoints = traefik?.Trust ?? [], SecretUsers = [.. traefik?.SecretUsers ?? []] };
     }

@@ -2,7 +2,6 @@ using Cluster.Api.V1;
 using Cluster.Cli.Build.Transfer;
 using Cluster.Client.Build.Transfer;
 using BuildStream = Cluster.Client.Build.Transfer.TurnTakingCall<
-
     Cluster.Api.V1.BuildImageRequest,
     Cluster.Api.V1.BuildImageResponse
 >;

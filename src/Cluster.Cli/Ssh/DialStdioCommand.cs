@@ -8,7 +8,8 @@ namespace Cluster.Cli.Ssh;
 internal sealed class DialStdioCommand : CliCommand
 {
     public DialStdioCommand(CliContext context)
-        : base(context, DaemonTunnel.Verb, "Connect standard input and output to the daemon; SSH contexts run it") => Hidden = true;
+        : base(context, DaemonTunnel.Verb, "Connect standard input and output to the daemon; SSH contexts run it") =>
+        Hidden = true;
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {

@@ -15,11 +15,28 @@ internal abstract class VolumeCommand : CliCommand
         Added(new Argument<string?>(name) { Description = description, Arity = ArgumentArity.ZeroOrOne });
 
     /// <summary>Returns null if the name does not mean a volume of a CSI driver.</summary>
-    protected Task<Model.Csi.CsiVolume?> FindCsiAsync(ParseResult flags, DaemonConnection daemon, string name, CancellationToken ct) =>
-        VolumeNode.FindCsiAsync(daemon, name, flags.GetValue(NodeFlag), ct);
+    protected Task<Model.Csi.CsiVolume?> FindCsiAsync(
+        ParseResult flags,
+        DaemonConnection daemon,
+        string name,
+        CancellationToken ct
+    ) => VolumeNode.FindCsiAsync(daemon, name, flags.GetValue(NodeFlag), ct);
 
     protected Task<List<VolumeNode>> ListNodesAsync(
-        ParseResult flags, DaemonConnection daemon, string volume, bool withSize, CancellationToken ct) =>
+        ParseResult flags,
+        DaemonConnection daemon,
+        string volume,
+        bool withSize,
+        CancellationToken ct
+    ) =>
         VolumeNode.ListAsync(
-            daemon, new() { Volume = volume, Node = flags.GetValue(NodeFlag) ?? "", WithSize = withSize }, ct);
+            daemon,
+            new()
+            {
+                Volume = volume,
+                Node = flags.GetValue(NodeFlag) ?? "",
+                WithSize = withSize,
+            },
+            ct
+        );
 }

@@ -9,7 +9,8 @@ internal static class ManagerAddress
     public static string WithPort(string address)
     {
         bool isBareV6 = address.Count(c => c == ':') > 1 && !address.StartsWith('[');
-        if (isBareV6) return $"[{address}]:{DefaultPort}";
+        if (isBareV6)
+            return $"[{address}]:{DefaultPort}";
         bool hasPort = address.LastIndexOf(':') > address.LastIndexOf(']');
         return hasPort ? address : $"{address}:{DefaultPort}";
     }

@@ -8,7 +8,12 @@ internal static class ImageProgress
 {
     /// <summary>Returns the image once the transfer is complete.</summary>
     public static async Task<Image> FollowAsync(
-        CliContext context, DaemonConnection daemon, AsyncServerStreamingCall<PullImageResponse> call, bool isQuiet, CancellationToken ct)
+        CliContext context,
+        DaemonConnection daemon,
+        AsyncServerStreamingCall<PullImageResponse> call,
+        bool isQuiet,
+        CancellationToken ct
+    )
     {
         bool isShown = context.IsTerminal && !isQuiet;
         Image? image = null;
@@ -17,7 +22,11 @@ internal static class ImageProgress
             await foreach (PullImageResponse response in call.ResponseStream.ReadAllAsync(ct))
             {
                 image = response.Image ?? image;
-                if (isShown) Show(context, $"{HumanText.DecimalSize(response.DoneBytes)} of {HumanText.DecimalSize(response.TotalBytes)}");
+                if (isShown)
+                    Show(
+                        context,
+                        $"{HumanText.DecimalSize(response.DoneBytes)} of {HumanText.DecimalSize(response.TotalBytes)}"
+                    );
             }
         }
         catch (RpcException e) when (e.StatusCode == StatusCode.Unavailable)
@@ -26,7 +35,8 @@ internal static class ImageProgress
         }
         finally
         {
-            if (isShown) Show(context, "");
+            if (isShown)
+                Show(context, "");
         }
 
         return image ?? throw new CliException("the daemon did not report the result: check with 'cluster image ls'");

@@ -7,14 +7,23 @@ internal static class UnlockKeyNotice
 {
     public static async Task WriteAsync(DaemonConnection daemon, TextWriter output, CancellationToken ct) =>
         await WriteAsync(
-            output, (await daemon.CallAsync(() => daemon.Control.GetUnlockKeyAsync(new GetUnlockKeyRequest(), daemon.Soon(ct)))).UnlockKey);
+            output,
+            (
+                await daemon.CallAsync(() =>
+                    daemon.Control.GetUnlockKeyAsync(new GetUnlockKeyRequest(), daemon.Soon(ct))
+                )
+            ).UnlockKey
+        );
 
-    public static Task WriteAsync(TextWriter output, string unlockKey) => output.WriteLineAsync($"""
+    public static Task WriteAsync(TextWriter output, string unlockKey) =>
+        output.WriteLineAsync(
+            $"""
 
-        To unlock a manager after a restart, run 'cluster node unlock' on it and give it this key:
+            To unlock a manager after a restart, run 'cluster node unlock' on it and give it this key:
 
-            {unlockKey}
+                {unlockKey}
 
-        Keep it in a password manager: without it, a manager that stops cannot be started again.
-        """);
+            Keep it in a password manager: without it, a manager that stops cannot be started again.
+            """
+        );
 }

@@ -58,9 +58,7 @@ internal sealed class ImageTransfer(ImportSession session, ImportPlan plan)
     private async Task<PinnedImage> CopyAsync(PlannedImage image, string holderId, CancellationToken ct)
     {
         await using Stream archive = await session.Hosts.On(holderId).OpenAsync($"images/{image.Id}/get", ct);
-        string loaded = (
-            await ImageLoader.LoadAsync(session.Context, _daemon, archive, isQuiet: false, ct)
-        ).First();
+        string loaded = (await ImageLoader.LoadAsync(session.Context, _daemon, archive, isQuiet: false, ct)).First();
         Api.V1.TagImageRequest tag = new() { Reference = loaded, Name = image.Pin.Reference };
         await _daemon.CallAsync(() => _daemon.HostImages.TagImageAsync(tag, _daemon.Soon(ct)));
 

@@ -35,7 +35,11 @@ internal static class ReportSamples
     private static JsonNode GitStatusOf(GitSync git)
     {
         Type[] parameters = [typeof(string), typeof(GitSync), typeof(ClusterTime)];
-        MethodInfo toJson = typeof(GitStatusCommand).GetMethod("ToJson", BindingFlags.NonPublic | BindingFlags.Static, parameters)!;
+        MethodInfo toJson = typeof(GitStatusCommand).GetMethod(
+            "ToJson",
+            BindingFlags.NonPublic | BindingFlags.Static,
+            parameters
+        )!;
         GitSync withoutKeys = git with { Source = git.Source with { HostKeys = [] } };
         return (JsonNode)toJson.Invoke(null, ["shop", withoutKeys, default(ClusterTime)])!;
     }

@@ -50,9 +50,10 @@ public sealed class ExternalServerTests : RunningProxy
             "http.routers.a.rule=Host(`a.org`)",
             $"http.services.a.loadbalancer.server.url={url}"
         );
-        RouteSpec route = TraefikRouteTable.Of([(default, service)], readsLabels: true, isExtended: true).Services[0].Routes[
-            0
-        ];
+        RouteSpec route = TraefikRouteTable
+            .Of([(default, service)], readsLabels: true, isExtended: true)
+            .Services[0]
+            .Routes[0];
         Assert.Equal((host is null, host), (route.IsClosed, route.Servers?.Hosts.Single()));
     }
 }

@@ -28,7 +28,8 @@ internal sealed class TraefikCluster
         : this(isExtended: false, services) { }
 
     public TraefikCluster(bool isExtended, params ServiceSpec[] services)
-        : this(TraefikRouteTable.Of([.. services.Select(static spec => (default(ServiceId), spec))], true, isExtended)) { }
+        : this(TraefikRouteTable.Of([.. services.Select(static spec => (default(ServiceId), spec))], true, isExtended))
+    { }
 
     public TraefikCluster(RouteTable table)
     {

@@ -110,7 +110,9 @@ public sealed class TraefikConfigurationTests
         };
         Assert.Equal(
             "401 404",
-            new TraefikCluster(Site(), TraefikCluster.Traefik(Ports, "") with { Container = container }).VisitBoth("a.org")
+            new TraefikCluster(Site(), TraefikCluster.Traefik(Ports, "") with { Container = container }).VisitBoth(
+                "a.org"
+            )
         );
     }
 

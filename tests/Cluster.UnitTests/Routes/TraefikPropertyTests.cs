@@ -62,7 +62,10 @@ public sealed class TraefikPropertyTests
             Random random = new(seed);
             EntryPoint[] entries = RandomEntryPoints(random);
             Router[] routers = [.. Enumerable.Range(0, random.Next(1, 6)).Select(index => RandomRouter(random, index))];
-            ServiceSpec traefik = TraefikCluster.Traefik("80:8080 443:8443", string.Join(' ', entries.SelectMany(ArgumentsOf)));
+            ServiceSpec traefik = TraefikCluster.Traefik(
+                "80:8080 443:8443",
+                string.Join(' ', entries.SelectMany(ArgumentsOf))
+            );
             TraefikCluster cluster = new(isExtended, [TraefikService.Stop(traefik), .. routers.Select(ServiceOf)]);
             TraefikCluster older = cluster.OnOlderWorker();
             foreach (Uri url in Requests)

@@ -10,7 +10,11 @@ namespace Cluster.Cli.Backups.Scheduling;
 internal sealed class BackupJobCommand : CliCommand
 {
     public BackupJobCommand(CliContext context)
-        : base(context, BackupSchedule.Verb, "Make one scheduled backup; only the container of the backup job runs this")
+        : base(
+            context,
+            BackupSchedule.Verb,
+            "Make one scheduled backup; only the container of the backup job runs this"
+        )
     {
         Hidden = true;
         CleansUp = true;

@@ -14,7 +14,7 @@ public sealed class FeatureTableTests
     {
         string[][] table = ReadTable();
         int column = Array.IndexOf(table[0], heading);
-        string[][] features = table[2..];
+        string[][] features = [.. table.Where(row => row[0] is not ("Feature" or "---"))];
         Assert.NotEmpty(features);
 
         Assert.All(features, feature =>
@@ -32,14 +32,15 @@ public sealed class FeatureTableTests
         return Directory.Exists(fullPath) ? Sources.Files(path, "*.cs").Any() : File.Exists(fullPath + ".cs");
     }
 
-    /// <summary>Returns the cells of each line: the headings, the separator, and then the features.</summary>
+    /// <summary>Returns the cells of each line of all tables, with their headings and separators.</summary>
     private static string[][] ReadTable() =>
         [
             .. Sources
                 .Read("src/ARCHITECTURE.md")
                 .Split('\n')
                 .SkipWhile(line => !line.StartsWith("| Feature |", StringComparison.Ordinal))
-                .TakeWhile(line => line.StartsWith('|'))
+                .TakeWhile(line => !line.StartsWith("## ", StringComparison.Ordinal))
+                .Where(line => line.StartsWith('|'))
                 .Select(line => line.Trim('|').Split('|', StringSplitOptions.TrimEntries)),
         ];
 }

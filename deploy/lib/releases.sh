@@ -3,7 +3,7 @@
 # shellcheck disable=SC2154 # $top, $out and $compiler_packages come from those files
 
 # The live upgrade test starts from this commit.
-release=d3ed8b64
+release=3f94be66
 
 # Sets $released_programs to a directory with the release's native programs, or to nothing if git lacks the commit.
 build_released_programs() {
@@ -19,7 +19,7 @@ build_released_programs() {
 compile_release() {
     local directory=$1 tree=$1.source staging=$1.new log=$1.log
     install_packages "${compiler_packages[@]}"
-    step "compiling the release $release to native code: takes about 4 minutes on two cores, once"
+    step "compiling the release $release to native code: takes about 10 minutes on two cores, once"
     as_caller rm -rf "$directory" "$tree" "$staging"
     as_caller mkdir -p "$tree" "$staging"
     as_caller git -C "$top" archive "$release" | as_caller tar -x -C "$tree"

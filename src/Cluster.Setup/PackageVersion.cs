@@ -5,8 +5,6 @@ namespace Cluster.Setup;
 /// <summary>A version such as <c>0.2.0+20261229101500.g1a2b3c4d</c>: the release, then the build.</summary>
 internal sealed record PackageVersion(Version Release, string Text)
 {
-    private static readonly Version SecondRelease = new(0, 2, 0);
-
     /// <summary>Orders as apt does: builds of one release begin with their time.</summary>
     public static Comparer<PackageVersion> Order { get; } =
         Comparer<PackageVersion>.Create(
@@ -15,7 +13,13 @@ internal sealed record PackageVersion(Version Release, string Text)
         );
 
     /// <summary>The highest feature level that this version is known to read. A later release may read more.</summary>
-    public int FeatureLevel => Release >= SecondRelease ? FeatureLevels.Third : FeatureLevels.Second;
+    public int FeatureLevel =>
+        Release switch
+        {
+            { Major: 0, Minor: < 2 } => FeatureLevels.Second,
+            { Major: 0, Minor: 2 } => FeatureLevels.Third,
+            _ => FeatureLevels.Fourth,
+        };
 
     /// <summary>Returns null if the text is no version.</summary>
     public static PackageVersion? Parse(string text)

@@ -36,7 +36,7 @@ on a 'cluster backup inspect /home/ann/cluster-*.backup'
 as_ann upgrade --package /srv/new --plain | grep 'No node needs an upgrade' || fail "a second upgrade found work"
 
 step "what cannot work"
-refused 'feature level 3, which version 0.1.0 cannot read' \
+refused "feature level 4, which version $old cannot read" \
     cluster upgrade ssh://root@a ssh://root@b --package "$work/shared/old" --allow-downgrade --no-backup
 refused 'this command runs on a' as_ann node reboot a
 step "done"

@@ -69,9 +69,6 @@ public sealed class ReleaseUpgradeTests(ReleaseLabFixture fixture, ITestOutputHe
         (await lab.ClusterAsync(lab.Workers[0], ["rm", "-f", "-v", "later"], ct)).OrThrow();
         (await lab.ClusterAsync(["service", "rm", "--wait", "later"], ct)).OrThrow();
         Assert.Equal(releasedLevel, await manager.FeatureLevelAsync(LimitOfCall, ct));
-
-        // The release would fill the disk with a sparse pool.
-        Assert.DoesNotContain(lab.Workers, host => File.Exists(Path.Combine(lab.HostOf(host).StateDirectory, "volumes/.pool.sparse")));
         Assert.Equal(before, await ListAsync(lab, ct));
 
         await UpgradeAsync(last, today);

@@ -20,6 +20,13 @@ public sealed class PackageTests : IDisposable
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
     [Fact]
+    public void This_version_is_known_to_read_its_own_feature_level()
+    {
+        Version own = typeof(PackageVersion).Assembly.GetName().Version!;
+        Assert.Equal(Cluster.Model.FeatureLevels.Supported, PackageVersion.Parse(own.ToString(3))!.FeatureLevel);
+    }
+
+    [Fact]
     public void Takes_only_the_newest_version_of_a_directory()
     {
         Write("cluster_0.9.0_arm64.deb");
@@ -84,6 +91,8 @@ public sealed class PackageTests : IDisposable
     [InlineData(Earlier, Later, 3, true, null)]
     [InlineData("0.1.0", Later, 2, true, null)]
     [InlineData("0.1.0", Later, 3, true, "feature level 3")]
+    [InlineData(Later, "0.3.0", 3, true, null)]
+    [InlineData(Later, "0.3.0", 4, true, "feature level 4")]
     public void Downgrades_only_on_request_and_within_the_feature_level(
         string package,
         string running,

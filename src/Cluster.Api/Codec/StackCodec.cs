@@ -16,6 +16,9 @@ public static class StackCodec
         DataRollback = model.DataRollback?.ToProto(),
         Release = model.Release?.ToProto(),
         Git = model.Git?.ToProto(),
+        Declared = model.Declared is { } names
+            ? new() { Networks = { names.Networks }, Secrets = { names.Secrets }, Configs = { names.Configs } }
+            : null,
     };
 
     public static StackRecord ToModel(this V1.Stack proto) => new()
@@ -31,6 +34,7 @@ public static class StackCodec
         DataRollback = proto.DataRollback?.ToModel(),
         Release = proto.Release?.ToModel(),
         Git = proto.Git?.ToModel(),
+        Declared = proto.Declared is { } names ? new([.. names.Networks], [.. names.Secrets], [.. names.Configs]) : null,
     };
 }
 

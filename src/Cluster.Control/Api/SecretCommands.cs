@@ -105,14 +105,18 @@ public static class SecretCommands
             return ClusterError.FailedPrecondition($"{SecretReferenceSyntax.Name(kind)} {file.Name} is in use by {users}");
         }
 
-        if (RouteChecks.Removal(transaction, file) is { } routed) return routed;
-        if (MiddlewareChecks.Removal(transaction, file) is { } shown) return shown;
-        if (AcmeChecks.Removal(transaction, file) is { } ordering) return ordering;
-        if (Csi.CsiVolumeCommands.CheckUnused(transaction, file) is { } needed) return needed;
-        if (Git.GitSourceCommands.CheckUnused(transaction, file) is { } followed) return followed;
+        if (CheckUnreferenced(transaction, file) is { } needed) return needed;
         foreach (SecretRecord revision in revisions) transaction.Delete(revision);
         return id;
     }
+
+    /// <summary>Finds what needs a secret or config by its name, apart from containers.</summary>
+    internal static ClusterError? CheckUnreferenced(StoreView view, SecretRecord file) =>
+        RouteChecks.Removal(view, file)
+        ?? MiddlewareChecks.Removal(view, file)
+        ?? AcmeChecks.Removal(view, file)
+        ?? Csi.CsiVolumeCommands.CheckUnused(view, file)
+        ?? Git.GitSourceCommands.CheckUnused(view, file);
 
     private static RequestKind<SecretRecord> CreateRequestOf(SecretKind kind) => new(
         $"{SecretReferenceSyntax.Name(kind)}.create",

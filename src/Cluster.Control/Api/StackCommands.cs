@@ -50,17 +50,9 @@ public static class StackCommands
             return ClusterError.FailedPrecondition(
                 $"the data of stack {stack.Name} was rolled back to before revision {number}: "
                     + "add --with-data, or deploy that version again, which runs its migrations");
-        SecretRecord?[] files = [.. former.Secrets.Select(transaction.GetSecret)];
-        if (files.Contains(null))
+        if (StackDeclarations.Restore(transaction, stack, former) is not { } spec)
             return ClusterError.FailedPrecondition(
                 $"stack {stack.Name} cannot roll back to revision {number}: a secret or config that it used was removed");
-        StackSpec spec = new()
-        {
-            Name = stack.Name,
-            Networks = former.Networks,
-            Secrets = files.Select(static file => file!.ToSpec()).ToValueList(),
-            Services = former.Services.Select(ServiceBinding.Unbind).ToValueList(),
-        };
         return Apply(transaction, spec, prune: true, ids, former.Release?.Commit ?? "", restored: number, withData);
     }
 
@@ -77,7 +69,8 @@ public static class StackCommands
         Revision? former = stack is null or { AwaitsFirstDeployment: true } ? null : StackReleases.Close(transaction, stack, transaction.Now);
         Savepoint before = transaction.Mark();
         bool hasWorked = stack is not null && transaction.GetRevision(new(stack.Id.Value, restored)) is { } target && StackReleases.HasWorked(target);
-        StackDeployer deployer = new(transaction, spec, ids) { SkipsMigrations = hasWorked, PrunesAtOnce = hasWorked || withData };
+        DeclaredObjects declared = StackDeclarations.Of(transaction, stack);
+        StackDeployer deployer = new(transaction, spec, declared, ids) { SkipsMigrations = hasWorked, PrunesAtOnce = hasWorked || withData };
         if (deployer.Deploy(prune) is { } refused)
         {
             transaction.RollbackTo(before);
@@ -101,6 +94,8 @@ public static class StackCommands
         bool isUnchanged = deployer.Changes.Count == 0 && !withData;
         if (stack is not null && isUnchanged && !EndsFailure(transaction, stack, next)) next = stack;
         else if (former is not null) RevisionHistory.Keep(transaction, former, new TransactionWriter(transaction));
+        if (transaction.Cluster is { FeatureLevel: >= FeatureLevels.Fourth })
+            next = next with { Declared = StackDeclarations.After(transaction, declared, spec) };
         transaction.Put(next with { Leaving = deployer.Leaving(next) });
         return new StackDeployment(transaction.FindStackByName(spec.Name)!, deployer.Changes);
     }

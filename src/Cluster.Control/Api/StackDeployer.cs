@@ -11,7 +11,8 @@ namespace Cluster.Control.Api;
 /// use outside the stack is rejected, because removing the stack would take the object from its other users. An error
 /// may leave partial writes, which the caller rolls back.
 /// </summary>
-internal sealed class StackDeployer(WorkingTransaction transaction, StackSpec spec, IIdSource ids)
+/// <param name="declared">What earlier deployments have declared.</param>
+internal sealed class StackDeployer(WorkingTransaction transaction, StackSpec spec, DeclaredObjects declared, IIdSource ids)
 {
     private readonly List<StackChange> _changes = [];
     private readonly List<SecretRecord> _replaced = [];
@@ -192,23 +193,25 @@ internal sealed class StackDeployer(WorkingTransaction transaction, StackSpec sp
         .Where(id => transaction.GetNetwork(id) is { } network && spec.Networks.All(wanted => wanted.Name != network.Spec.Name)).ToValueList();
 
     /// <summary>
-    /// Marks for removal the networks, secrets and configs that are not in the spec and that no service needs. Stopping
+    /// Marks for removal the networks, secrets and configs that the spec has dropped and that nothing needs. Stopping
     /// tasks may still use them.
     /// </summary>
     private void PruneShared()
     {
         ValueList<NetworkId> going = transaction.FindStackByName(spec.Name)?.Leaving ?? [];
-        foreach (NetworkRecord network in StackMembers.NetworksOf(transaction, spec.Name).Where(network => !going.Contains(network.Id)))
+        foreach (NetworkRecord network in StackMembers.NetworksOf(transaction, spec.Name).Where(declared.Contains))
         {
+            if (going.Contains(network.Id)) continue;
             if (spec.Networks.Any(wanted => wanted.Name == network.Spec.Name) || IsWanted(transaction.ServicesOfNetwork(network.Id))) continue;
             _leaving.Add(network.Id);
             Note(StackAction.Removed, StackMember.Network, network.Spec.Name);
         }
 
-        foreach (SecretRecord file in StackMembers.SecretsOf(transaction, spec.Name))
+        foreach (SecretRecord file in StackMembers.SecretsOf(transaction, spec.Name).Where(declared.Contains))
         {
-            bool isDeclared = spec.Secrets.Any(wanted => wanted.Kind == file.Kind && wanted.Name == file.Name);
-            if (file.IsReplaced || isDeclared || IsWanted(transaction.ServicesOfSecret(file.Id))) continue;
+            bool isInSpec = spec.Secrets.Any(wanted => wanted.Kind == file.Kind && wanted.Name == file.Name);
+            if (file.IsReplaced || isInSpec || IsWanted(transaction.ServicesOfSecret(file.Id))) continue;
+            if (SecretCommands.CheckUnreferenced(transaction, file) is not null) continue;
             transaction.Put(file with { IsReplaced = true });
             Note(StackAction.Removed, MemberOf(file.Kind), file.Name);
         }

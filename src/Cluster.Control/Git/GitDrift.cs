@@ -36,13 +36,27 @@ internal static class GitDrift
     public static ValueList<string> Find(StoreView view, StackRecord stack, GitContent synced)
     {
         Revision present = RevisionHistory.Present(view, stack);
+        DeclaredObjects declared = StackDeclarations.Of(view, stack);
+        HashSet<string> networks = [.. declared.Networks, .. synced.Networks.Select(static network => network.Name)];
+        HashSet<string> files =
+        [
+            .. declared.Secrets.Select(static name => KeyOf(SecretKind.Secret, name)),
+            .. declared.Configs.Select(static name => KeyOf(SecretKind.Config, name)),
+            .. synced.Files.Items.Keys,
+        ];
         return
         [
             .. Compare(synced.Services, present.Services.Select(GitContent.Normalize), static one =>
                 $"service {one.Name}"
             ),
-            .. Compare(synced.Networks, present.Networks, static one => $"network {one.Name}"),
-            .. Compare(synced.Files.Items, FilesOf(view, stack.Name), static one => one.Key),
+            .. Compare(synced.Networks, present.Networks.Where(one => networks.Contains(one.Name)), static one =>
+                $"network {one.Name}"
+            ),
+            .. Compare(
+                synced.Files.Items,
+                FilesOf(view, stack.Name).Where(one => files.Contains(one.Key)),
+                static one => one.Key
+            ),
         ];
     }
 

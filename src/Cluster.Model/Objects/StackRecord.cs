@@ -26,6 +26,9 @@ public sealed record StackRecord
     /// </summary>
     public StackRelease? Release { get; init; }
 
+    /// <summary>Null until the stack is deployed at <see cref="FeatureLevels.Fourth"/>.</summary>
+    public DeclaredObjects? Declared { get; init; }
+
     /// <summary>
     /// Networks that a deployment has dropped from the stack. Each is deleted once nothing is attached to it.
     /// </summary>

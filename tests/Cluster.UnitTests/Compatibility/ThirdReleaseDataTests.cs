@@ -25,7 +25,9 @@ public sealed class ThirdReleaseDataTests() : SecondLevelDataTests("3f94be66")
     public void The_state_has_a_row_in_each_table_of_level_3()
     {
         StoreSnapshot state = Stored.Log();
-        IEnumerable<Table> tables = StoreView.Tables.Where(table => table is >= Table.Problems and <= Table.LoginTickets);
+        IEnumerable<Table> tables = StoreView.Tables.Where(table =>
+            table is >= Table.Problems and <= Table.LoginTickets
+        );
         Assert.All(tables, table => Assert.NotEqual(0, state.CountOf(table)));
     }
 
@@ -43,11 +45,29 @@ public sealed class ThirdReleaseDataTests() : SecondLevelDataTests("3f94be66")
         Assert.Equal("sealed", Encoding.UTF8.GetString(opened.Content.AsSpan()));
     }
 
+    [Fact]
+    public void A_rollback_tells_the_secrets_of_a_scoped_identity_from_those_of_its_file()
+    {
+        StoreSnapshot state = Stored.Log();
+        Cluster.Model.Objects.StackRecord team = state.FindStackByName("team")!;
+
+        StackSpec restored = StackDeclarations.Restore(state, team, state.RevisionsOf(team.Id.Value).First())!;
+
+        Assert.Equal(
+            ["team_release", "team_token"],
+            restored.Secrets.Select(file => file.Name).Order(StringComparer.Ordinal)
+        );
+    }
+
     /// <summary>Loading deletes a log that it cannot read. <c>Logs_of_containers</c> checks the lines.</summary>
     [Fact]
     public void Retained_logs_keep_their_sources()
     {
-        using RetainedLogs retained = new(Stored.PathOf("state/logs/retained"), TimeProvider.System, NullLogger.Instance);
+        using RetainedLogs retained = new(
+            Stored.PathOf("state/logs/retained"),
+            TimeProvider.System,
+            NullLogger.Instance
+        );
         RetainedLog[] logs = [.. retained.List().OrderBy(log => log.Source.TaskId)];
 
         Assert.Contains(logs, log => log.Source is { ServiceName: "gone_job", Stack: "gone" });
@@ -82,14 +102,19 @@ public sealed class ThirdReleaseDataTests() : SecondLevelDataTests("3f94be66")
         ClusterBackup backup = catalog.Choose(id: null);
         Assert.True(backup.IsComplete);
 
-        BackupRecord record = BackupRecord.Parse(await repository.ReadAsync(backup.Record!, ClusterBackup.RecordFile, ct), backup.Id);
+        BackupRecord record = BackupRecord.Parse(
+            await repository.ReadAsync(backup.Record!, ClusterBackup.RecordFile, ct),
+            backup.Id
+        );
         Check("backup", JsonNode.Parse(record.ToJson())!);
 
         SavedState state = new(await repository.ReadAsync(backup.State, ClusterBackup.StateFile, ct), backup.Id);
         Assert.Equal(Stored.Keys().ClusterId.ToString(), state.ClusterId);
         Assert.Contains(state.Services, service => service.Spec.Name == "archive");
 
-        string images = Encoding.Latin1.GetString(await repository.ReadAsync(backup.Images!, ClusterBackup.ImagesFile, ct));
+        string images = Encoding.Latin1.GetString(
+            await repository.ReadAsync(backup.Images!, ClusterBackup.ImagesFile, ct)
+        );
         Assert.Contains(Assert.Single(record.Images).Digest, images, StringComparison.Ordinal);
 
         VolumeBackup volume = catalog.FindSnapshot(backup, Assert.Single(record.Volumes))!;
@@ -110,11 +135,17 @@ public sealed class ThirdReleaseDataTests() : SecondLevelDataTests("3f94be66")
         Assert.All(journal.Records, record => Assert.Equal(ImportPhase.Imported, record.Phase));
         StackSpec[] stacks = [.. journal.Records.SelectMany(record => record.Deployments).Select(one => one.ToSpec())];
         Assert.Contains(stacks.SelectMany(stack => stack.Services), service => service.Name == database);
-        Check($"import-{source}", new JsonObject
-        {
-            ["records"] = JsonSerializer.SerializeToNode(journal.Records, JournalJson.Default.IReadOnlyListImportRecord),
-            ["stacks"] = new JsonArray([.. stacks.Select(stack => StoredData.Json(stack.ToProto()))]),
-        });
+        Check(
+            $"import-{source}",
+            new JsonObject
+            {
+                ["records"] = JsonSerializer.SerializeToNode(
+                    journal.Records,
+                    JournalJson.Default.IReadOnlyListImportRecord
+                ),
+                ["stacks"] = new JsonArray([.. stacks.Select(stack => StoredData.Json(stack.ToProto()))]),
+            }
+        );
     }
 
     private System.Diagnostics.ProcessStartInfo AsRoot()

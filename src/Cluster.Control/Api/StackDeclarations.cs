@@ -1,0 +1,104 @@
+namespace Cluster.Control.Api;
+
+/// <summary>
+/// Decides which networks, secrets and configs of a stack come from its Compose file. Only these are pruned, rolled
+/// back or reported as drift. The others are external, although the stack owns them.
+/// </summary>
+internal static class StackDeclarations
+{
+    public static DeclaredObjects Of(StoreView view, StackRecord? stack)
+    {
+        if (stack is null)
+        {
+            return DeclaredObjects.None;
+        }
+
+        return stack.Declared ?? Infer(view, stack);
+    }
+
+    /// <summary>Returns what is declared after a deployment of the spec has been written.</summary>
+    public static DeclaredObjects After(StoreView view, DeclaredObjects before, StackSpec spec) =>
+        Select(
+            view,
+            spec.Name,
+            network => before.Contains(network) || spec.Networks.Any(one => one.Name == network.Spec.Name),
+            file => before.Contains(file) || spec.Secrets.Any(one => one.Kind == file.Kind && one.Name == file.Name)
+        );
+
+    /// <summary>
+    /// Returns the spec that restores a revision without its external objects, or null if a secret or config of its
+    /// services was removed.
+    /// </summary>
+    public static StackSpec? Restore(StoreView view, StackRecord stack, Revision former)
+    {
+        DeclaredObjects declared = Of(view, stack);
+        bool IsExternal(SecretKind kind, string name) =>
+            view.FindSecretByName(kind, name) is { } present
+            && StackMembers.IsOf(stack.Name, present.Labels)
+            && !declared.Contains(present);
+        bool IsExternalNetwork(string name) =>
+            view.FindNetworkByName(name) is { } present
+            && StackMembers.IsOf(stack.Name, present.Spec.Labels)
+            && !declared.Contains(present);
+
+        IEnumerable<SecretReference> removed = former
+            .Services.SelectMany(static service => service.Container.Secrets)
+            .Where(file => former.Secrets.Contains(file.Id) && view.GetSecret(file.Id) is null);
+        if (!removed.All(file => IsExternal(file.Kind, file.Name)))
+        {
+            return null;
+        }
+
+        return new StackSpec
+        {
+            Name = stack.Name,
+            Networks = former.Networks.Where(network => !IsExternalNetwork(network.Name)).ToValueList(),
+            Secrets = former
+                .Secrets.Select(view.GetSecret)
+                .OfType<SecretRecord>()
+                .Where(file => !IsExternal(file.Kind, file.Name))
+                .Select(static file => file.ToSpec())
+                .ToValueList(),
+            Services = former.Services.Select(ServiceBinding.Unbind).ToValueList(),
+        };
+    }
+
+    /// <summary>
+    /// Below feature level 4 nothing was recorded, but what a deployment writes has the time of its revision. An
+    /// object that is older than the history counts as external, which loses nothing.
+    /// </summary>
+    private static DeclaredObjects Infer(StoreView view, StackRecord stack)
+    {
+        HashSet<ClusterTime> deployments =
+        [
+            stack.Revision.At,
+            .. view.RevisionsOf(stack.Id.Value).Select(static revision => revision.At),
+        ];
+        return Select(
+            view,
+            stack.Name,
+            network => deployments.Contains(network.Meta.CreatedAt) || stack.Leaving.Contains(network.Id),
+            file => deployments.Contains(file.Meta.CreatedAt)
+        );
+    }
+
+    private static DeclaredObjects Select(
+        StoreView view,
+        string stack,
+        Func<NetworkRecord, bool> hasNetwork,
+        Func<SecretRecord, bool> hasFile
+    )
+    {
+        IEnumerable<string> networks = StackMembers
+            .NetworksOf(view, stack)
+            .Where(hasNetwork)
+            .Select(static network => network.Spec.Name);
+        ILookup<SecretKind, string> files = StackMembers
+            .SecretsOf(view, stack)
+            .Where(file => !file.IsReplaced && hasFile(file))
+            .ToLookup(static file => file.Kind, static file => file.Name);
+        return new(Sorted(networks), Sorted(files[SecretKind.Secret]), Sorted(files[SecretKind.Config]));
+    }
+
+    private static ValueList<string> Sorted(IEnumerable<string> names) => [.. names.Order(StringComparer.Ordinal)];
+}

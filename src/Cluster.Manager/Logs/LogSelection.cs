@@ -1,9 +1,12 @@
 using Cluster.Api.Codec;
 using Cluster.Api.Errors;
 using Cluster.Api.V1;
+using Cluster.Control.Api;
 using Cluster.Manager.Api;
+using Cluster.Manager.Scopes;
 using Cluster.Model.Logs;
 using Cluster.Model.Objects;
+using Cluster.Model.Specs;
 using Cluster.Model.Time;
 using Cluster.Store;
 using AccessScope = Cluster.Model.Identities.AccessScope;
@@ -17,7 +20,9 @@ internal sealed class LogSelection
     private const int MaxNames = 1000;
     private const int MaxNameLength = 255;
 
-    private LogSelection() { }
+    private readonly AccessScope? _scope;
+
+    private LogSelection(AccessScope? scope) => _scope = scope;
 
     /// <summary>What all nodes are asked, apart from their tasks. Do not modify it.</summary>
     public required NodeLogQuery Query { get; init; }
@@ -51,7 +56,7 @@ internal sealed class LogSelection
             SinceTicks = request.SinceTicks,
             Search = search,
             Scoped = scope is not null,
-            ScopeStacks = { (scope ?? AccessScope.Nothing).Stacks },
+            ScopeStacks = { PatternsOf(scope, search, view) },
         };
         if (
             search.ServiceIds.FirstOrDefault(static id =>
@@ -63,7 +68,7 @@ internal sealed class LogSelection
             throw Replies.Refused(ErrorKind.NotFound, $"service {malformed} not found");
         }
 
-        LogSelection selection = new()
+        LogSelection selection = new(scope)
         {
             Query = query,
             Selector = LogCodec.SelectorOf(query),
@@ -93,6 +98,9 @@ internal sealed class LogSelection
         return view.GetTask(TaskId) is { } one && FindAllowed(view, one.ServiceId) is { } owner ? [(one, owner)] : [];
     }
 
+    /// <summary>Whether the reader gets a log that a node has selected. Nodes know only the scope's patterns.</summary>
+    public bool Covers(StoreView view, LogSource source) => Selector.Matches(source) && MayRead(view, source.Stack);
+
     /// <summary>Returns the time since which a node must have been up to have a selected line.</summary>
     public ClusterTime FindBeginning(StoreView view)
     {
@@ -100,6 +108,22 @@ internal sealed class LogSelection
             ? 0
             : Selector.Services.Select(id => view.GetService(id)?.Meta.CreatedAt.Ticks ?? 0).DefaultIfEmpty().Min();
         return new ClusterTime(Math.Max(created, Query.SinceTicks));
+    }
+
+    /// <summary>A search for hidden clones alone selects nothing on the nodes, so they are reported as missing.</summary>
+    private static ValueList<string> PatternsOf(AccessScope? scope, LogSearch search, StoreView view)
+    {
+        if (scope is null)
+        {
+            return [];
+        }
+
+        bool IsHidden(string? stack) => stack is { Length: > 0 } && !scope.Reaches(view, stack);
+        bool areNamesHidden =
+            search.Names.Count > 0
+            && search.Names.All(name => IsHidden(StackMembers.StackOf(view.FindServiceByName(name))));
+        bool isHidden = IsHidden(search.Stack) || areNamesHidden;
+        return isHidden && search.ServiceIds.Count == 0 ? [] : scope.Stacks;
     }
 
     private static void CheckSize(LogSearch search)
@@ -143,9 +167,11 @@ internal sealed class LogSelection
         }
     }
 
+    private bool MayRead(StoreView view, string stack) => _scope?.Reaches(view, stack) ?? true;
+
     private IEnumerable<ServiceRecord> ServicesIn(StoreView view) =>
         Selector.Services.Select(id => FindAllowed(view, id)).OfType<ServiceRecord>();
 
     private ServiceRecord? FindAllowed(StoreView view, ServiceId id) =>
-        view.GetService(id) is { } service && Selector.Allows(LogSource.StackOf(service.Spec.Labels)) ? service : null;
+        view.GetService(id) is { } service && MayRead(view, LogSource.StackOf(service.Spec.Labels)) ? service : null;
 }

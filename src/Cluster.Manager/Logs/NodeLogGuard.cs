@@ -8,7 +8,7 @@ namespace Cluster.Manager.Logs;
 /// <summary>
 /// Takes from a node's answers only what the node was asked for. It cannot speak for another node or its tasks.
 /// </summary>
-internal sealed class NodeLogGuard(NodeId node, IEnumerable<LogSource> listed, LogSelector selector)
+internal sealed class NodeLogGuard(NodeId node, IEnumerable<LogSource> listed, LogSelection selection)
 {
     /// <summary>More than a node retains.</summary>
     private const int MaxSelected = 50_000;
@@ -33,7 +33,7 @@ internal sealed class NodeLogGuard(NodeId node, IEnumerable<LogSource> listed, L
             bool isElsewhere = view.GetTask(source.TaskId) is { } task && task.NodeId != node;
             if (
                 !isElsewhere
-                && selector.Matches(source)
+                && selection.Covers(view, source)
                 && Selected.Count < MaxSelected
                 && _tasks.TryAdd(source.TaskId.ToString(), source)
             )

@@ -42,7 +42,7 @@ internal sealed class NodeLogSearch(
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(8);
 
     private readonly Channel<LogBatch> _history = Channel.CreateBounded<LogBatch>(1);
-    private readonly NodeLogGuard _guard = new(nodeId, listed, context.Selection.Selector);
+    private readonly NodeLogGuard _guard = new(nodeId, listed, context.Selection);
     private readonly LogPositions _positions = new();
     private readonly long _beganAt = context.Time.GetUtcNow().UtcTicks;
     private bool _isHistoryOver;

@@ -13,6 +13,8 @@ using Google.Protobuf;
 using Grpc.Core;
 using Xunit;
 using NodeState = Cluster.Model.States.NodeState;
+using ServiceRecord = Cluster.Model.Objects.ServiceRecord;
+using StackRecord = Cluster.Model.Objects.StackRecord;
 using Task = System.Threading.Tasks.Task;
 using TaskState = Cluster.Model.States.TaskState;
 
@@ -37,6 +39,7 @@ public sealed class ClusterLogSearchTests : IAsyncStreamWriter<LogBatch>
     private readonly List<NodeLogQuery> _queries = [];
     private readonly LogBatch _result = new();
     private Action? _received;
+    private Cluster.Model.Identities.AccessScope? _scope;
 
     public ClusterLogSearchTests()
     {
@@ -122,6 +125,41 @@ public sealed class ClusterLogSearchTests : IAsyncStreamWriter<LogBatch>
         AddNode(2, [Retained(1, 2), otherService, Lines(9, 4), CaughtUp]);
         await SearchAsync();
         Assert.Equal("1", Text);
+    }
+
+    [Theory]
+    [InlineData("shop", false, "1 2")]
+    [InlineData("blog", false, "")]
+    [InlineData("shop", true, "")]
+    public async Task A_scope_reads_the_logs_of_a_clone_only_if_it_sees_the_clone(
+        string source,
+        bool isDrill,
+        string text
+    )
+    {
+        const string Clone = "shop-pr2";
+        _scope = new() { Stacks = ["shop*"] };
+        _state.Put(
+            new StackRecord
+            {
+                Id = new(1),
+                Name = Clone,
+                CloneInfo = new() { Source = source, IsFromBackup = isDrill },
+            }
+        );
+        ServiceRecord web = _state.GetService(new(1))!;
+        _state.Put(web with { Spec = web.Spec with { Labels = web.Spec.Labels.With(StackRecord.Label, Clone) } });
+        LogBatch ofRemovedTask = Retained(8, 2);
+        ofRemovedTask.Sources[0].Stack = Clone;
+        AddNode(1, [Lines(1, 1), ofRemovedTask, CaughtUp]);
+        _request.Search.ServiceIds.Add(_request.ServiceId);
+        _request.Search.Stack = Clone;
+        _request.ServiceId = "";
+
+        await SearchAsync();
+
+        Assert.Equal(text, Text);
+        Assert.Equal(_result.Lines.Count, _result.Sources.Count);
     }
 
     [Fact]
@@ -233,7 +271,7 @@ public sealed class ClusterLogSearchTests : IAsyncStreamWriter<LogBatch>
             MaxSilence = maxSilence ?? TimeSpan.FromMinutes(1),
         };
         return new ClusterLogSearch(
-            LogSelection.Of(_request, null, committed.Current, time),
+            LogSelection.Of(_request, _scope, committed.Current, time),
             nodes,
             committed,
             time

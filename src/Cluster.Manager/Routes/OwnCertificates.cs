@@ -1,6 +1,4 @@
 using Cluster.Control.Api;
-using Cluster.Model.Certificates;
-using Cluster.Model.Login;
 using Cluster.Model.Objects;
 using Cluster.Model.Routes;
 using Cluster.Model.States;
@@ -52,14 +50,7 @@ internal sealed class OwnCertificates(StoreView view, IEnumerable<HostRoute> rou
     }
 
     private static bool IsScoped(StoreView view, string stack) =>
-        view
-            .Identities.Where(static identity => identity.Role != UserRole.Reader)
-            .Select(static identity => identity.Scope)
-            .Concat(
-                view.LoginSettings.Rules.Where(static rule => rule.Rights.Role != UserRole.Reader)
-                    .Select(static rule => LoginValidator.ScopeOf(rule.Rights).Value)
-            )
-            .Any(scope => scope?.Covers(stack) == true);
+        Scopes.WriterScopes.All(view).Any(scope => scope.Covers(stack));
 
     private IEnumerable<Offer> Covering(string host) =>
         _offers.Where(offer => offer.Usable?.Validity.Covers(host) == true);

@@ -18,8 +18,6 @@ namespace Cluster.Manager.Scopes;
 /// </summary>
 internal static class ServiceRights
 {
-    private const string TraefikPrefix = "traefik.";
-
     /// <summary>Checks a spec that a request or a rollback would store.</summary>
     /// <param name="present">The service that has the spec's name, if any.</param>
     public static ClusterError? Check(this ScopedView view, ServiceSpec spec, ServiceRecord? present)
@@ -30,6 +28,7 @@ internal static class ServiceRights
             return null;
         }
 
+        ValueList<RouteSpec> served = isOwn ? present!.Spec.Routes : [];
         ClusterError? error = CheckStack(view, spec, isOwn)
             ?? FieldAllowlist.Check(spec.ToProto(), view.AllowsHost)
             ?? CheckContainer(view, spec.Container, spec.Name, spec.Network, spec.LogDriver)
@@ -37,7 +36,7 @@ internal static class ServiceRights
             ?? spec.Ports.FirstError(port => CheckPort(view, port.PublishedPort))
             ?? spec.Routes.SelectMany(UpstreamResolver.Upstreams)
                 .FirstError(upstream => CheckUpstream(view, spec, upstream))
-            ?? spec.Routes.FirstError(route => CheckRoute(view, route))
+            ?? spec.Routes.FirstError(route => CheckRoute(view, route, served))
             ?? CheckTraefik(view, spec)
             ?? NamedServices(spec).FirstError(name => CheckNeighbour(view, name));
         return error.In($"service {spec.Name}");
@@ -159,11 +158,11 @@ internal static class ServiceRights
             : Denial.Needing(GrantKind.Port, text, $"port {text} of the nodes is shared by all stacks");
     }
 
-    private static ClusterError? CheckRoute(ScopedView view, RouteSpec route)
+    private static ClusterError? CheckRoute(ScopedView view, RouteSpec route, ValueList<RouteSpec> served)
     {
         IEnumerable<string> secrets = new[] { route.Certificate, route.Key }.Where(static name => name.Length > 0);
-        return route.CertificateDomains.FirstError(domain => CheckHost(view, domain))
-            ?? (route.TcpPort > 0 ? CheckPort(view, route.TcpPort) : CheckHost(view, route.Host))
+        return route.CertificateDomains.FirstError(domain => view.CheckHost(domain, served))
+            ?? (route.TcpPort > 0 ? CheckPort(view, route.TcpPort) : view.CheckHost(route.Host, served))
             ?? secrets.FirstError(name => view.CheckFileUse(SecretKind.Secret, name));
     }
 
@@ -187,25 +186,6 @@ internal static class ServiceRights
             : Denial.OfHost($"the server {upstream.Host}, which is not named {view.StackOf(spec)}_SERVICE,");
     }
 
-    /// <summary>
-    /// A name that no route has at the moment may still be another stack's, so every name needs a grant. A pattern does
-    /// not cover the names that other stacks serve: a longer path would take a part of their site.
-    /// </summary>
-    private static ClusterError? CheckHost(ScopedView view, string host)
-    {
-        bool isAllowed =
-            view.Scope.Grants.Contains(new Grant(GrantKind.Hostname, host))
-            || (view.Scope.Allows(GrantKind.Hostname, host) && !IsServedByOthers(view, host));
-        return isAllowed ? null : Denial.OfForeign(GrantKind.Hostname, "the host name", host);
-    }
-
-    private static bool IsServedByOthers(ScopedView view, string host) =>
-        Control
-            .Routes.RouteCommands.TableOf(view.Store)
-            .Services.Any(other =>
-                other.Routes.Any(route => route.Host == host) && !view.Owns(view.Store.GetService(other.Id))
-            );
-
     /// <summary>Routers, middlewares and the arguments of a Traefik apply to the requests of all stacks.</summary>
     private static ClusterError? CheckTraefik(ScopedView view, ServiceSpec spec)
     {
@@ -218,7 +198,7 @@ internal static class ServiceRights
             .Labels.Items.Concat(spec.Container.Labels.Items)
             .Where(static label => label is not { Key: "traefik.enable", Value: "false" })
             .Select(static label => label.Key)
-            .FirstOrDefault(static key => key.StartsWith(TraefikPrefix, StringComparison.OrdinalIgnoreCase));
+            .FirstOrDefault(RouteTable.IsTraefikLabel);
         if (label is null && !TraefikService.ConfiguresRoutes(spec))
         {
             return null;

@@ -9,11 +9,31 @@ public static class RouteCondition
     /// <summary>Returns a thread-safe test that may throw <see cref="RegexMatchTimeoutException"/>, or null if the rule is not understood.</summary>
     public static Test? Compile(string rule) => Compile(RuleNode.Parse(rule), CompileLinear);
 
+    /// <summary>Whether the rule asks for this host by a name or pattern, other than one that every host matches.</summary>
+    public static bool SelectsHost(string rule, string host) =>
+        RuleNode.Parse(rule) is { } node && SelectsHost(node, host);
+
     /// <summary>Much cheaper than compiling the rule.</summary>
     internal static bool IsValid(string rule) =>
         rule.Length <= RouteValidator.MaxText
         && !rule.Any(char.IsControl)
         && Compile(RuleNode.Parse(rule), RouteValidator.Compile) is not null;
+
+    private static bool SelectsHost(RuleNode rule, string host)
+    {
+        if (rule.Name is RuleNode.And or RuleNode.Or)
+        {
+            return rule.Operands.Any(operand => SelectsHost(operand, host));
+        }
+
+        bool isAboutHost = rule.Name.StartsWith("host", StringComparison.OrdinalIgnoreCase);
+        if (!isAboutHost || Compile(rule, CompileLinear) is not { } test)
+        {
+            return false;
+        }
+
+        return test(new HostRequest(host)) && !test(new HostRequest("any.invalid"));
+    }
 
     /// <summary>Patterns that are written for Go rely on linear time.</summary>
     private static Regex CompileLinear(string pattern)
@@ -93,5 +113,18 @@ public static class RouteCondition
             ("queryregexp", [var name, _]) => request => request.QueryValues(name).Any(regex.IsMatch),
             _ => null,
         };
+    }
+
+    private sealed record HostRequest(string Host) : IRuleRequest
+    {
+        public string Path => "/";
+
+        public string Method => "GET";
+
+        public System.Net.IPAddress Client => System.Net.IPAddress.None;
+
+        public IEnumerable<string> HeaderValues(string name) => [];
+
+        public IEnumerable<string> QueryValues(string name) => [];
     }
 }

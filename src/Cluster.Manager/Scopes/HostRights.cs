@@ -1,0 +1,74 @@
+using Cluster.Control.Routes;
+using Cluster.Model.Identities;
+using Cluster.Model.Routes;
+using Cluster.Model.Specs;
+using Cluster.Traefik.Rules;
+
+namespace Cluster.Manager.Scopes;
+
+/// <summary>
+/// Decides whether a scope may serve a host name. A name that no route has at the moment may still be another stack's,
+/// so every name needs a grant. A pattern covers only the names that nobody else has. Pure.
+/// </summary>
+internal static class HostRights
+{
+    /// <param name="present">The routes that the service has already.</param>
+    public static ClusterError? CheckHost(this ScopedView view, string host, ValueList<RouteSpec> present)
+    {
+        if (view.Scope.Grants.Contains(new Grant(GrantKind.Hostname, host)))
+        {
+            return null;
+        }
+
+        bool isAllowed = view.Scope.Allows(GrantKind.Hostname, host) && !BelongsToOthers(view, host, present);
+        return isAllowed ? null : Denial.OfForeign(GrantKind.Hostname, "the host name", host);
+    }
+
+    private static bool BelongsToOthers(ScopedView view, string host, ValueList<RouteSpec> present)
+    {
+        RouteSpec[] foreign =
+        [
+            .. RouteCommands
+                .TableOf(view.Store)
+                .Services.Where(service => !view.Owns(view.Store.GetService(service.Id)))
+                .SelectMany(static service => service.Routes),
+        ];
+        if (foreign.Any(route => route.Host == host))
+        {
+            return true;
+        }
+
+        // A wildcard or grant that came later must not lock a team out of its site.
+        if (present.Any(route => route.Host == host || route.CertificateDomains.Contains(host)))
+        {
+            return false;
+        }
+
+        return foreign.Any(route => Overlaps(route, host)) || IsGrantedToOthers(view, host);
+    }
+
+    /// <summary>A route for all hosts is a fallback, which takes no name from anybody.</summary>
+    private static bool Overlaps(RouteSpec route, string host)
+    {
+        if (route.Host == RouteSpec.AnyHost)
+        {
+            return RouteCondition.SelectsHost(route.Condition, host);
+        }
+
+        return route.Host == WildcardOf(host) || host == WildcardOf(route.Host);
+    }
+
+    private static string? WildcardOf(string host) => host.Split('.', 2) is [_, var parent] ? $"*.{parent}" : null;
+
+    private static bool IsGrantedToOthers(ScopedView view, string host)
+    {
+        Grant exact = new(GrantKind.Hostname, host);
+        return WriterScopes
+            .InUse(view.Store)
+            .Where(other => other.Grants.Contains(exact))
+            .Any(other => !SharesStacks(view.Scope, other));
+    }
+
+    private static bool SharesStacks(AccessScope one, AccessScope other) =>
+        other.Stacks.Any(one.Covers) || one.Stacks.Any(other.Covers);
+}

@@ -1,5 +1,6 @@
 using System.Text;
 using Cluster.Api.V1;
+using Cluster.Client.Stacks;
 using Cluster.Compose;
 using Cluster.Compose.Build;
 using Google.Protobuf;
@@ -18,6 +19,18 @@ internal sealed class StackBuilder(CliContext context, DaemonConnection daemon, 
 
     /// <summary>The manager of a context that has the images built so far.</summary>
     private string? _manager;
+
+    /// <summary>Applies <see cref="CloneBuilds"/> if the file's stack is a clone. A service keeps an image that the clone has built.</summary>
+    public static async Task<ComposeResult> RenameIfCloneAsync(DaemonConnection daemon, ComposeResult file, bool buildsAll, CancellationToken ct)
+    {
+        if (file.Builds.Count == 0) return file;
+        string name = file.Stack!.Name;
+        Stack? stack = await FindStackAsync(daemon, name, ct);
+        if (stack?.Name != name || stack.CloneInfo is null) return file;
+        string[] running = [.. (await daemon.ListStackServicesAsync(stack, ct)).Select(static row => row.Service.Spec.Container.Image)];
+        bool Runs(ComposeBuild build) => running.Any(image => IsBuildOf(CloneBuilds.NameOf(name, build), image));
+        return CloneBuilds.Rename(file, build => buildsAll || build.IsAlwaysBuilt || Runs(build));
+    }
 
     /// <summary>
     /// Decides which images are built. Without <c>--build</c>, a named image is left to its registry, a service that
@@ -43,8 +56,7 @@ internal sealed class StackBuilder(CliContext context, DaemonConnection daemon, 
                 services ??= await daemon.ListServicesAsync(ct);
                 string? running = services.Select(static row => row.Service.Spec)
                     .FirstOrDefault(spec => spec.Name == build.Service)?.Container.Image;
-                string prefix = $"{build.Image}:{ImageReference.DefaultTag}@";
-                if (running?.StartsWith(prefix, StringComparison.Ordinal) != true)
+                if (running is null || !IsBuildOf(build.Image, running))
                 {
                     builds.Add(build);
                     continue;
@@ -58,6 +70,21 @@ internal sealed class StackBuilder(CliContext context, DaemonConnection daemon, 
 
         builds.ForEach(Check);
         return (builds, kept);
+    }
+
+    private static bool IsBuildOf(string name, string image) => image.StartsWith($"{name}:{ImageReference.DefaultTag}@", StringComparison.Ordinal);
+
+    private static async Task<Stack?> FindStackAsync(DaemonConnection daemon, string name, CancellationToken ct)
+    {
+        try
+        {
+            return await daemon.GetStackAsync(name, ct);
+        }
+        catch (RpcException e) when (e.StatusCode is StatusCode.NotFound or StatusCode.InvalidArgument)
+        {
+            // The name of a new stack may also be an ambiguous prefix of ids.
+            return null;
+        }
     }
 
     /// <summary>Refuses a build that cannot begin, so that no other image is built first.</summary>

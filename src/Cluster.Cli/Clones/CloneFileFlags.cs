@@ -36,7 +36,14 @@ internal sealed class CloneFileFlags(CliContext context)
     {
         if (flags.GetValue(_files) is [_, ..] paths)
         {
-            return StackFile.Read(context, paths, clone, flags.GetValue(_profiles) ?? [], flags.GetValue(_variables));
+            ComposeResult file = StackFile.Read(
+                context,
+                paths,
+                clone,
+                flags.GetValue(_profiles) ?? [],
+                flags.GetValue(_variables)
+            );
+            return CloneBuilds.Rename(file, build => flags.GetValue(_build) || build.IsAlwaysBuilt);
         }
 
         return Array.Find(Options, option => flags.GetResult(option) is { Implicit: false }) is { } given

@@ -119,6 +119,7 @@ internal sealed class StackDeployCommand : CliCommand
     private async Task DeployFileAsync(ComposeResult file, bool prunes, ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         file = file with { Stack = await TraefikStacks.WithoutTraefikAsync(daemon, Context, file.Stack!, flags.GetValue(_stopTraefik), ct) };
+        file = await StackBuilder.RenameIfCloneAsync(daemon, file, flags.GetValue(_build), ct);
         Dictionary<string, string> built = await BuildAsync(file, prunes, flags, daemon, ct);
         StackSpec spec = await PinAsync(Context, file, built, flags.GetValue(_resolveImage), daemon, ct);
         DeployStackRequest request = new() { Spec = spec.ToProto(), Prune = prunes, DryRun = flags.GetValue(_dryRun) };

@@ -61,6 +61,27 @@ internal static class CachePolicy
         "X-Request-Id"
     );
 
+    /// <summary>Those of <see cref="Anonymous"/> that say where a client is. An application may admit visitors by them.</summary>
+    private static readonly string[] ClientAddress =
+    [
+        "X-Real-Ip",
+        "X-Forwarded-For",
+        "Forwarded",
+        "CF-Connecting-IP",
+        "CF-IPCountry",
+    ];
+
+    /// <summary>Prefixes of the media types of files that are the same for all visitors.</summary>
+    private static readonly string[] AssetTypes =
+    [
+        "image/",
+        "font/",
+        "text/css",
+        "text/javascript",
+        "application/javascript",
+        "application/wasm",
+    ];
+
     /// <summary>Whether the request may get a stored response, and leave one.</summary>
     public static bool MayUseCache(ProxiedRequest request)
     {
@@ -84,11 +105,16 @@ internal static class CachePolicy
         return Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', lines))));
     }
 
-    /// <summary>Some servers compress without saying so in Vary.</summary>
+    /// <summary>Returns the request headers that the response depends on, or may depend on without saying so.</summary>
     public static string[] VaryOf(IHeaderDictionary response)
     {
         string[] names = response.GetCommaSeparatedValues("Vary");
-        return response.ContentEncoding.Count > 0 ? [.. names, "Accept-Encoding"] : names;
+        if (response.ContentEncoding.Count > 0)
+        {
+            names = [.. names, "Accept-Encoding"];
+        }
+
+        return IsForAllVisitors(response) ? names : [.. names, .. ClientAddress];
     }
 
     public static bool ForbidsStoring(IHeaderDictionary response)
@@ -99,6 +125,14 @@ internal static class CachePolicy
         }
 
         CacheControlHeaderValue? control = new ResponseHeaders(response).CacheControl;
+        bool isOnlyPragma =
+            !HasMaxAge(control)
+            && response.GetCommaSeparatedValues("Pragma").Contains("no-cache", StringComparer.OrdinalIgnoreCase);
+        if (isOnlyPragma || SharedCacheHeaders.LimitOf(response) == TimeSpan.Zero)
+        {
+            return true;
+        }
+
         bool isMalformed = control is null && response.CacheControl.Count > 0;
         return isMalformed || control is { NoStore: true } or { NoCache: true } or { Private: true };
     }
@@ -128,7 +162,8 @@ internal static class CachePolicy
         }
 
         TimeSpan lifetime = control?.SharedMaxAge ?? control?.MaxAge ?? fallback;
-        return lifetime < MaxLifetime ? lifetime : MaxLifetime;
+        TimeSpan limit = SharedCacheHeaders.LimitOf(response.Headers);
+        return lifetime < limit ? lifetime : limit;
     }
 
     /// <summary>Returns how long other caches have kept a response.</summary>
@@ -164,6 +199,23 @@ internal static class CachePolicy
             ? conditions.IfNoneMatch.Any(tag => tag.Compare(response.ETag, useStrongComparison: false))
             : conditions.IfModifiedSince >= response.LastModified;
     }
+
+    /// <summary>A route's own lifetime says how long a page stays the same, but not who may see it.</summary>
+    private static bool IsForAllVisitors(IHeaderDictionary response)
+    {
+        CacheControlHeaderValue? control = new ResponseHeaders(response).CacheControl;
+        bool hasLifetime = HasMaxAge(control) || response.Expires.Count > 0;
+        if (hasLifetime || control is { Public: true })
+        {
+            return true;
+        }
+
+        string type = response.ContentType.ToString();
+        return Array.Exists(AssetTypes, prefix => type.StartsWith(prefix, StringComparison.OrdinalIgnoreCase));
+    }
+
+    private static bool HasMaxAge(CacheControlHeaderValue? control) =>
+        (control?.SharedMaxAge ?? control?.MaxAge) is not null;
 
     private static bool IsAnonymous(string header) =>
         Anonymous.Contains(header)

@@ -35,7 +35,7 @@ internal sealed class CacheStep(ResponseCache cache, TimeSpan defaultLifetime, R
     }
 
     private static string VariantOf(IHeaderDictionary request, CachedResponse response) =>
-        CachePolicy.VariantOf(request, CachePolicy.VaryOf(response.Headers));
+        CachePolicy.VariantOf(request, response.Vary);
 
     private static Task ServeAsync(ProxiedRequest request, CachedResponse stored, TimeSpan age)
     {

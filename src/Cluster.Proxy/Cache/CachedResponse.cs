@@ -13,6 +13,8 @@ internal sealed record CachedResponse(int Status, IHeaderDictionary Headers, Tim
     /// <summary>See <see cref="CachePolicy.VariantOf"/>.</summary>
     public string Variant { get; init; } = "";
 
+    public string[] Vary { get; } = CachePolicy.VaryOf(Headers);
+
     public ReadOnlyMemory<byte> Body { get; init; }
 
     /// <summary>An estimate of the memory that it takes.</summary>

@@ -23,6 +23,15 @@ public sealed class CacheTests : ScriptedSite
     [InlineData(2, 200, Fresh, "Set-Cookie: a=1")]
     [InlineData(2, 200, Fresh, "Vary: *")]
     [InlineData(2, 200, Fresh, "Age: 60")]
+    [InlineData(1, 200, Fresh, "Pragma: no-cache")]
+    [InlineData(1, 200, Fresh, "CDN-Cache-Control: public, max-age=600")]
+    [InlineData(2, 200, Fresh, "CDN-Cache-Control: max-age=600, Private")]
+    [InlineData(2, 200, Fresh, "CDN-Cache-Control: no-cache")]
+    [InlineData(2, 200, Fresh, "CDN-Cache-Control: max-age=0")]
+    [InlineData(2, 200, Fresh, "Cloudflare-CDN-Cache-Control: no-store")]
+    [InlineData(2, 200, Fresh, "Surrogate-Control: no-store;edge")]
+    [InlineData(2, 200, Fresh, "Surrogate-Control: max-age=5+60", "Age: 5")]
+    [InlineData(2, 200, Fresh, "X-Accel-Expires: 0")]
     public async Task Stores_only_what_the_response_allows(int requests, int status, params string[] headers)
     {
         Site = Responding(status, "page", headers);
@@ -72,6 +81,7 @@ public sealed class CacheTests : ScriptedSite
     [Theory]
     [InlineData(1)]
     [InlineData(2, "Expires: 0")]
+    [InlineData(2, "Pragma: No-Cache")]
     [InlineData(2, "Cache-Control: private")]
     [InlineData(2, "Set-Cookie: a=1")]
     public async Task The_route_can_give_a_lifetime_but_cannot_overrule_the_task(int requests, params string[] headers)
@@ -81,6 +91,29 @@ public sealed class CacheTests : ScriptedSite
         await GetAsync("/");
         await GetAsync("/");
         Assert.Equal(requests, Requests);
+    }
+
+    [Theory]
+    [InlineData("2", "")]
+    [InlineData("2", "", "Content-Type: text/html")]
+    [InlineData("2", "", "Content-Type: application/pdf")]
+    [InlineData("1", "", "Content-Type: text/css; charset=utf-8")]
+    [InlineData("1", "", Fresh)]
+    [InlineData("1", ",response-header=Cache-Control:public")]
+    public async Task Another_address_gets_only_a_response_that_is_meant_for_all(
+        string seen,
+        string options,
+        params string[] headers
+    )
+    {
+        Site = context => Responding(200, $"{Requests}", headers)(context);
+        await RouteAsync($"cache=1m{options}");
+        await GetAsync("/", "Connection: close");
+        Assert.Equal("1", (await GetAsync("/", "Connection: close")).Body);
+
+        Visitor = System.Net.IPAddress.Parse("127.0.0.9");
+
+        Assert.Equal(seen, (await GetAsync("/")).Body);
     }
 
     [Fact]

@@ -39,6 +39,9 @@ public abstract class ScriptedSite : IAsyncLifetime
     /// <summary>The id of the site's task in the next routes.</summary>
     protected uint SiteTask { get; set; } = 1;
 
+    /// <summary>The address that new connections come from.</summary>
+    protected IPAddress? Visitor { get; set; }
+
     protected bool SideHasTask { get; set; } = true;
 
     /// <summary>How many requests have reached the site's task.</summary>
@@ -124,6 +127,11 @@ public abstract class ScriptedSite : IAsyncLifetime
     protected async Task<NetworkStream> ConnectAsync()
     {
         Socket socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        if (Visitor is not null)
+        {
+            socket.Bind(new IPEndPoint(Visitor, 0));
+        }
+
         await socket.ConnectAsync(IPAddress.Loopback, _ports[80]);
         return new NetworkStream(socket, ownsSocket: true);
     }

@@ -8,11 +8,20 @@ namespace Cluster.Proxy.Routing;
 
 /// <summary>
 /// Sends test requests to one task, so that a release can be judged without visitors. A test request is a GET of a
-/// route's path whose body is not read. It appears in no counter. One thread calls this class at a time.
+/// route's path whose body is not read. A task that does not understand it gets a gRPC call. Neither appears in a
+/// counter. One thread calls this class at a time.
 /// </summary>
 internal sealed class TaskProbe(Backend task, TimeProvider time)
 {
     public const string UserAgent = "cluster-probe";
+
+    /// <summary>It has no effect, and a gRPC server that lacks it responds too.</summary>
+    private const string GrpcMethod = "/grpc.health.v1.Health/Check";
+
+    private const string GrpcType = "application/grpc";
+
+    /// <summary>The prefix of a gRPC message: no compression, and a length of zero.</summary>
+    private static readonly byte[] EmptyGrpcMessage = new byte[5];
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
@@ -86,11 +95,44 @@ internal sealed class TaskProbe(Backend task, TimeProvider time)
             // The route makes no valid request, which says nothing about the task.
             return ProbeStatus.Unknown;
         }
-        catch (Exception e) when (e is HttpRequestException or SocketException or OperationCanceledException)
+        catch (HttpRequestException e) when (e.HttpRequestError != HttpRequestError.ConnectionError)
+        {
+            return await CallGrpcAsync(route, timeout.Token);
+        }
+        catch (Exception e) when (IsMissingResponse(e))
         {
             return ProbeStatus.NoResponse;
         }
     }
+
+    /// <summary>
+    /// Only a gRPC response counts. <see cref="Forwarding"/> uses HTTP/2 for nothing else unless the route says so, so
+    /// a site that speaks only HTTP/2 fails its visitors too.
+    /// </summary>
+    private async Task<int> CallGrpcAsync(LiveRoute route, CancellationToken ct)
+    {
+        using HttpRequestMessage request = CreateRequest(route);
+        request.Method = HttpMethod.Post;
+        request.RequestUri = new Uri(request.RequestUri!, GrpcMethod);
+        request.Version = HttpVersion.Version20;
+        request.Headers.TE.Add(new("trailers"));
+        request.Content = new ByteArrayContent(EmptyGrpcMessage) { Headers = { ContentType = new(GrpcType) } };
+        try
+        {
+            using HttpResponseMessage response = await task.ClientFor(RequestKind.Stream).SendAsync(request, ct);
+            string type = response.Content.Headers.ContentType?.MediaType ?? "";
+            bool isGrpc =
+                type.StartsWith(GrpcType, StringComparison.Ordinal) || response.Headers.Contains("grpc-status");
+            return isGrpc ? (int)response.StatusCode : ProbeStatus.NoResponse;
+        }
+        catch (Exception e) when (IsMissingResponse(e))
+        {
+            return ProbeStatus.NoResponse;
+        }
+    }
+
+    private static bool IsMissingResponse(Exception e) =>
+        e is HttpRequestException or SocketException or OperationCanceledException;
 
     private HttpRequestMessage CreateRequest(LiveRoute route)
     {

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Cluster.Model.Ids;
 using Cluster.Model.Scaling;
 using Xunit;
@@ -31,6 +32,39 @@ public sealed class TaskProbeTests : RunningProxy
         Assert.Equal(ProbeStatus.NoResponse, status.Counters[^1].ProbeStatus);
         Assert.NotEqual(0, Dropped);
         Assert.Equal(0, status.Counters.Sum(static one => one.Errors));
+    }
+
+    [Theory, Needs(Rpc.Interop.PythonProcess.Grpc)]
+    [InlineData("")]
+    [InlineData("/shop.Orders,scheme=h2c")]
+    public async Task A_real_gRPC_server_passes(string options)
+    {
+        const string Script = """
+            import concurrent.futures, grpc, sys
+            server = grpc.server(concurrent.futures.ThreadPoolExecutor(1))
+            port = server.add_insecure_port("127.0.0.1:0")
+            server.start()
+            print(port, flush=True)
+            sys.stdin.read()
+            """;
+        ProcessStartInfo start = new("/usr/bin/python3", ["-c", Script])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+        };
+        using Process server = Process.Start(start)!;
+        try
+        {
+            await RouteAsync($"a.org{options},port={await server.StandardOutput.ReadLineAsync()}");
+
+            V1.ProxyStatus status = await ProbeUntilKnownAsync();
+
+            Assert.Equal(200, status.Counters[^1].ProbeStatus);
+        }
+        finally
+        {
+            server.Kill();
+        }
     }
 
     private async Task<V1.ProxyStatus> ProbeUntilKnownAsync()

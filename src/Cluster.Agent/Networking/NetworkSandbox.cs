@@ -29,4 +29,10 @@ public sealed record NetworkSandbox(NetworkMode Mode, string? NamespacePath, Val
 {
     /// <summary>The address at which the container reaches its node.</summary>
     public string NodeAddress { get; init; } = "127.0.0.1";
+
+    /// <summary>
+    /// The addresses of the container's own host name. The last of <see cref="Addresses"/> is on the node's bridge, where no
+    /// peer reaches it. As in Docker, it counts only for a container that has no other network.
+    /// </summary>
+    public IEnumerable<string> HostnameAddresses => Addresses.Count > 1 ? Addresses.SkipLast(1) : Addresses;
 }

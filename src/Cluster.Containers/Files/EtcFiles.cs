@@ -63,7 +63,7 @@ internal sealed class EtcFiles(string directory)
         return
         [
             Write(plan.TaskId, HostsFileName, HostsFile.Render(
-                names, plan.Network.Addresses, plan.Container.Hosts, plan.Network.NodeAddress,
+                names, plan.Network.HostnameAddresses, plan.Container.Hosts, plan.Network.NodeAddress,
                 isHosts ? ReadOr("/etc/hosts") : null)),
             Write(plan.TaskId, HostnameFile, hostname + "\n"),
             Write(plan.TaskId, ResolverFileName, isHosts

@@ -9,8 +9,10 @@ internal sealed class Situation
     /// <summary>For this long after a node went down, it is the suspect when one of its services begins to fail.</summary>
     private static readonly TimeSpan SuspectedFor = TimeSpan.FromMinutes(5);
 
+    /// <summary>Long enough for the command to find a manager again after it has restarted one.</summary>
+    private static readonly TimeSpan AbandonedAfter = TimeSpan.FromMinutes(2);
+
     private readonly IReadOnlyDictionary<string, ProblemRecord> _known;
-    private readonly string? _restartedNode;
     private ILookup<string, ServiceFacts>? _stoppedByStack;
 
     /// <param name="known">The problems after the last pass, by id.</param>
@@ -19,8 +21,6 @@ internal sealed class Situation
         _known = known;
         View = view;
         Limits = (view.Cluster?.Spec.ProblemLimits ?? default).OrDefaults();
-        _restartedNode = view.FindSecretByName(SecretKind.Config, MaintenanceMarks.BaselineConfig)
-            ?.Labels.Get(MaintenanceMarks.NodeLabel);
         UnavailableNodes = [.. view.Nodes.Where(static node => !node.Status.HasLeft && !IsAvailable(node))];
     }
 
@@ -43,7 +43,7 @@ internal sealed class Situation
 
     /// <summary>Whether some node is being restarted on purpose.</summary>
     public bool HasMaintenance =>
-        _restartedNode is not null
+        FindRestartedNode() is not null
         || UnavailableNodes.Any(node => Known(ProblemKinds.NodeDown, node.Id) is { IsExpected: true });
 
     public static string IdOf<TId>(string kind, TId subject)
@@ -55,7 +55,7 @@ internal sealed class Situation
 
     /// <summary>Whether the node is drained, or <c>upgrade</c> or <c>node reboot</c> is at work on it.</summary>
     public bool IsInMaintenance(NodeRecord node) =>
-        node.Spec.Availability == NodeAvailability.Drain || node.Id.ToString() == _restartedNode;
+        node.Spec.Availability == NodeAvailability.Drain || node.Id.ToString() == FindRestartedNode();
 
     /// <summary>
     /// Returns the problems of those nodes that have just gone down, and the known cause while its node is down. A node
@@ -87,6 +87,20 @@ internal sealed class Situation
         return service.Spec.DependsOn.SelectMany(dependency =>
             _stoppedByStack[""].Where(other => other.Service.Spec.Name == dependency.Service)
         );
+    }
+
+    /// <summary>The baseline outlives an interrupted command, so it counts only while the command shows that it runs.</summary>
+    private string? FindRestartedNode()
+    {
+        if (View.FindSecretByName(SecretKind.Config, MaintenanceMarks.BaselineConfig) is not { } baseline)
+        {
+            return null;
+        }
+
+        bool IsRecent(SecretRecord? mark) => mark is not null && Now - mark.Meta.UpdatedAt < AbandonedAfter;
+        bool isRunning =
+            IsRecent(baseline) || IsRecent(View.FindSecretByName(SecretKind.Config, MaintenanceMarks.LockConfig));
+        return isRunning ? baseline.Labels.Get(MaintenanceMarks.NodeLabel) : null;
     }
 
     private static bool IsAvailable(NodeRecord node) =>

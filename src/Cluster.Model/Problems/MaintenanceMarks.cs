@@ -8,4 +8,7 @@ public static class MaintenanceMarks
 
     /// <summary>The label of that config with the id of the node.</summary>
     public const string NodeLabel = "node";
+
+    /// <summary>The config that the command updates every few seconds while it runs.</summary>
+    public const string LockConfig = "cluster-maintenance-lock";
 }

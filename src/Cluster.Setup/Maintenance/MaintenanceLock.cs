@@ -13,7 +13,7 @@ namespace Cluster.Setup.Maintenance;
 /// </summary>
 internal sealed class MaintenanceLock : IAsyncDisposable
 {
-    public const string ConfigName = "cluster-maintenance-lock";
+    public const string ConfigName = Model.Problems.MaintenanceMarks.LockConfig;
 
     private const string OwnerLabel = "owner";
     private const string CommandLabel = "command";

@@ -137,12 +137,12 @@ public sealed class NodeProblemTests
         {
             SecretRecord? mark = drains ? null : MarkRestart(node);
             _scene.SetAvailability(node, drains ? NodeAvailability.Drain : NodeAvailability.Active);
-            _scene.Run(2 * Minute);
+            RunWithLock(minutes: 2);
             _scene.SetUnreachable((ulong)index + 1);
             _scene.ChangeLeader();
             _scene.Run(15);
             Control.SetState(node, NodeState.Down);
-            _scene.Run(5 * Minute);
+            RunWithLock(minutes: 5);
             Assert.True(_scene.Single(ProblemKinds.NodeDown).IsExpected);
 
             Control.SetState(node, NodeState.Ready);
@@ -156,6 +156,34 @@ public sealed class NodeProblemTests
         _scene.Run(20 * Minute);
         _scene.AssertAlerts();
         Assert.Empty(Control.State.Problems);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(20)]
+    public void An_abandoned_upgrade_delays_no_later_alert(int minutesWithLock)
+    {
+        MarkRestart(Third);
+        RunWithLock(minutesWithLock);
+        _scene.Run(2 * Minute);
+
+        Control.SetState(Third, NodeState.Down);
+        _scene.Run(5);
+
+        _scene.AssertAlerts("+node-down n3");
+    }
+
+    [Fact]
+    public void A_node_that_an_abandoned_upgrade_left_down_is_soon_a_problem()
+    {
+        MarkRestart(Third);
+        Control.SetState(Third, NodeState.Down);
+        RunWithLock(minutes: 6);
+        _scene.AssertAlerts();
+
+        _scene.Run(5 * Minute);
+
+        _scene.AssertAlerts("+node-down n3");
     }
 
     [Fact]
@@ -379,6 +407,27 @@ public sealed class NodeProblemTests
     {
         _scene.Disk = share;
         _scene.Run(30);
+    }
+
+    /// <summary>Renews the lock as a running command does, and leaves it behind as a killed one does.</summary>
+    private void RunWithLock(int minutes)
+    {
+        for (int minute = 0; minute < minutes; minute++)
+        {
+            _scene.Run(Minute);
+            Control.Change(transaction =>
+                transaction.Put(
+                    new SecretRecord
+                    {
+                        Id = new(UInt128.MaxValue),
+                        Kind = SecretKind.Config,
+                        Name = MaintenanceMarks.LockConfig,
+                        Labels = Labels.Empty.With("renewal", $"{transaction.NextVersion}"),
+                        Content = [1],
+                    }
+                )
+            );
+        }
     }
 
     private SecretRecord MarkRestart(NodeId node)

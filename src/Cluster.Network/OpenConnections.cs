@@ -16,8 +16,8 @@ internal static class OpenConnections
     /// <summary>In the other states all sent data has arrived.</summary>
     private static readonly SocketState[] Open = [SocketState.Established, SocketState.SynReceived, SocketState.CloseWait, .. Unsent];
 
-    /// <summary>Counts the connections in the calling thread's namespace.</summary>
-    public static int Count() => Count(SocketTable.Tcp([SocketState.Listening, .. Open]), AcceptQueues.HaveOverflowed);
+    /// <summary>Lists the connections in the calling thread's namespace.</summary>
+    public static List<SocketRow> List() => List(SocketTable.Tcp([SocketState.Listening, .. Open]), AcceptQueues.HaveOverflowed);
 
     /// <summary>Whether a program listens on one of these ports.</summary>
     public static bool IsOneOpen(IReadOnlySet<int> ports) => SocketTable.Tcp(SocketState.Listening).Any(socket => ports.Contains(socket.Port));
@@ -30,13 +30,13 @@ internal static class OpenConnections
     /// <param name="sockets">The sockets of a namespace.</param>
     /// <param name="hasOverflowed">Whether an accept queue has been full there. The kernel then ignores the last packet of a
     /// handshake, so a connection that looks half-open may have a client that waits for its response.</param>
-    public static int Count(IReadOnlyList<SocketRow> sockets, Func<bool> hasOverflowed)
+    public static List<SocketRow> List(IReadOnlyList<SocketRow> sockets, Func<bool> hasOverflowed)
     {
         HashSet<int> ports = [.. sockets.Where(static socket => socket.State == SocketState.Listening).Select(static socket => socket.Port)];
         List<SocketRow> incoming =
             [.. sockets.Where(socket => Open.Contains(socket.State) && ports.Contains(socket.Port) && !IPAddress.IsLoopback(socket.Address))];
-        int halfOpen = incoming.Count(IsHalfOpen);
-        return halfOpen == 0 || hasOverflowed() ? incoming.Count : incoming.Count - halfOpen;
+        if (incoming.Exists(IsHalfOpen) && !hasOverflowed()) incoming.RemoveAll(IsHalfOpen);
+        return incoming;
     }
 
     /// <summary>The kernel answers a lone SYN for a minute, as when the client's second SYN has reached another task.</summary>

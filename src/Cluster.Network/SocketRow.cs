@@ -23,6 +23,9 @@ internal sealed record SocketRow(IPAddress Address, int Port, SocketState State,
 {
     private const int WordDigits = 8;
 
+    /// <summary>Null if the row is from /proc/net, which has none.</summary>
+    public Agent.Networking.ClientConnection? Counters { get; init; }
+
     /// <summary>Parses a table in /proc/net.</summary>
     public static IEnumerable<SocketRow> Parse(IEnumerable<string> lines)
     {

@@ -118,7 +118,7 @@ internal sealed partial class OperationRunner(AgentHostOptions options, Func<Age
                 bool isOpen = await options.Networks.IsOpenAsync(taskId, find.Ports, ct);
                 return new OperationOutcome.Checked(isOpen ? HealthResult.Healthy : new HealthResult(HealthResult.NotRun, ""));
             case TaskOperation.Drain drain:
-                return new OperationOutcome.Draining(await DrainAsync(taskId, drain.Closing, ct));
+                return await DrainAsync(taskId, drain, ct);
             case TaskOperation.Refresh refresh:
                 await options.Runtime.ReloadSecretsAsync(taskId, refresh.Secrets, ct);
                 break;
@@ -148,15 +148,17 @@ internal sealed partial class OperationRunner(AgentHostOptions options, Func<Age
     /// <summary>
     /// Applies the newest table first, so that this node does not route connections to a task that it has closed.
     /// </summary>
-    private async Task<int> DrainAsync(TaskId taskId, NetworkRequest? closing, CancellationToken ct)
+    private async Task<OperationOutcome> DrainAsync(TaskId taskId, TaskOperation.Drain drain, CancellationToken ct)
     {
-        if (closing is not null)
+        if (drain.Closing is { } closing)
         {
             await _tables.Tried.WaitAsync(ct);
             await options.Networks.CloseAsync(closing, ct);
         }
 
-        return await options.Networks.CountConnectionsAsync(taskId, ct);
+        int open = await options.Networks.CountConnectionsAsync(taskId, ct);
+        TaskClients clients = open == 0 ? TaskClients.None : await options.Networks.ListClientsAsync(taskId, drain.ServiceId, ct);
+        return new OperationOutcome.Draining(open, clients);
     }
 
     private static void Refuse(IEnumerable<TaskCompletionSource<IReadOnlyList<string>>> asked)

@@ -36,6 +36,9 @@ public interface INetworkDriver
     /// <summary>Counts the task's inbound TCP connections. Only TCP shows when a connection has ended.</summary>
     Task<int> CountConnectionsAsync(TaskId taskId, CancellationToken ct);
 
+    /// <summary>Lists those of the connections that go to a routed or published port of the service.</summary>
+    Task<TaskClients> ListClientsAsync(TaskId taskId, ServiceId serviceId, CancellationToken ct);
+
     /// <summary>
     /// Waits briefly after the task's processes have exited, so that peers receive the data already sent.
     /// </summary>

@@ -216,6 +216,9 @@ internal sealed class SharedNetworks(
 
     public Task CloseAsync(NetworkRequest request, CancellationToken ct) => driver.CloseAsync(request, ct);
 
+    public Task<TaskClients> ListClientsAsync(TaskId taskId, ServiceId serviceId, CancellationToken ct) =>
+        driver.ListClientsAsync(taskId, serviceId, ct);
+
     public Task<int> CountConnectionsAsync(TaskId taskId, CancellationToken ct) => driver.CountConnectionsAsync(taskId, ct);
 
     public Task FlushAsync(TaskId taskId, CancellationToken ct) => driver.FlushAsync(taskId, ct);

@@ -1,14 +1,16 @@
+using Cluster.Agent.Networking;
+
 namespace Cluster.Agent.Tasks;
 
 /// <summary>
 /// Drains the connections of a running task before it is stopped. The task first keeps accepting connections briefly,
 /// until all nodes have stopped routing new ones to it. Then new connections are blocked, and open ones get time to
-/// finish.
+/// finish. Unless the service sets that time, requests in progress get longer (<see cref="RequestProgress"/>).
 /// </summary>
 internal sealed class ConnectionDrain
 {
     /// <summary>
-    /// Long enough to answer requests. An idle open connection is not worth making an update take minutes.
+    /// The time that every connection gets. An idle open connection is not worth making an update take minutes.
     /// </summary>
     public static readonly TimeSpan DefaultPeriod = TimeSpan.FromSeconds(2);
 
@@ -27,10 +29,19 @@ internal sealed class ConnectionDrain
     private static readonly TimeSpan TellAfter = TimeSpan.FromSeconds(1), TellAgainAfter = TimeSpan.FromSeconds(10);
 
     private readonly TimeSpan _limit;
-    private ClusterTime _toldAt;
 
-    private ConnectionDrain(ClusterTime since, ClusterTime closingAt, TimeSpan limit) =>
+    /// <summary>Null if the drain has a fixed length.</summary>
+    private readonly RequestProgress? _requests;
+    private ClusterTime _toldAt;
+    private ClusterTime _closedAt;
+
+    private ConnectionDrain(ClusterTime since, ClusterTime closingAt, TimeSpan limit, RequestProgress? requests)
+    {
         (Since, ClosingAt, Until, _limit) = (since, closingAt, since + Timeout + limit, limit);
+        _requests = requests;
+    }
+
+    public ServiceId ServiceId { get; private init; }
 
     public ClusterTime Since { get; }
 
@@ -56,24 +67,39 @@ internal sealed class ConnectionDrain
         if (limit == TimeSpan.Zero) return null;
         ClusterTime since = task.Status.DrainingSince.IsNone ? now : task.Status.DrainingSince;
         // Only this node routes to a host port, so there is no need to wait for other nodes.
-        ConnectionDrain watch = new(since, assignment.Addresses.IsEmpty ? since : since + HearingTime, limit);
+        ClusterTime closingAt = assignment.Addresses.IsEmpty ? since : since + HearingTime;
+
+        // No other task can serve a host port while this one holds it.
+        bool followsRequests = OwnPeriodOf(assignment) is null && assignment.HostPorts.IsEmpty;
+        ConnectionDrain watch = new(since, closingAt, limit, followsRequests ? new() : null) { ServiceId = assignment.ServiceId };
+        if (followsRequests) watch.AllowAnotherLook(now);
         return watch.Until > now ? watch : null;
     }
 
     /// <summary>Returns how long inbound connections may take to finish.</summary>
-    public static TimeSpan PeriodOf(TaskAssignment task) => (task.StopPeriods ?? StopPeriods.Of(task.Template.Container)).Drain ?? DefaultPeriod;
+    public static TimeSpan PeriodOf(TaskAssignment task) => OwnPeriodOf(task) ?? DefaultPeriod;
 
     public void Begin(long operationId) => OperationId = operationId;
 
     /// <summary>
     /// Records the number of open connections after closing, and returns whether the task can be stopped.
     /// </summary>
-    public bool End(int openConnections, ClusterTime now)
+    public bool End(int openConnections, TaskClients clients, ClusterTime now)
     {
         OperationId = 0;
-        if (!IsClosed && now + _limit < Until) Until = now + _limit;
+        if (!IsClosed) _closedAt = now;
         IsClosed = true;
-        return openConnections == 0;
+        if (openConnections == 0) return true;
+
+        // The last task of a service must not keep all other visitors waiting for its replacement.
+        if (_requests is null || !clients.HasAlternative)
+        {
+            if (_closedAt + _limit < Until) Until = _closedAt + _limit;
+            return Until <= now;
+        }
+
+        AllowAnotherLook(now);
+        return now >= _closedAt + _limit && !_requests.Observe(clients.Connections, now);
     }
 
     /// <summary>Ends an operation that failed because of a problem on this node.</summary>
@@ -92,5 +118,13 @@ internal sealed class ConnectionDrain
         if (now - Since < TellAfter || (!_toldAt.IsNone && now - _toldAt < TellAgainAfter)) return false;
         _toldAt = now;
         return true;
+    }
+
+    private static TimeSpan? OwnPeriodOf(TaskAssignment task) => (task.StopPeriods ?? StopPeriods.Of(task.Template.Container)).Drain;
+
+    private void AllowAnotherLook(ClusterTime now)
+    {
+        ClusterTime wanted = now + Timeout + _limit, latest = Since + StopPeriods.MaxDefaultDrain;
+        Until = wanted < latest ? wanted : latest;
     }
 }

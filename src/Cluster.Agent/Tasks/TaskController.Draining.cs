@@ -47,18 +47,18 @@ internal sealed partial class TaskController
     private void Look(StoredTask task, ConnectionDrain drain)
     {
         drain.Begin(++_lastOperationId);
-        step.Do(new AgentEffect.StartOperation(
-            task.Id, drain.OperationId, new TaskOperation.Drain(drain.IsClosed ? null : TaskPlanner.Network(task.Assignment!))));
+        TaskOperation.Drain look = new(drain.IsClosed ? null : TaskPlanner.Network(task.Assignment!), drain.ServiceId);
+        step.Do(new AgentEffect.StartOperation(task.Id, drain.OperationId, look));
         _drains.Set(task.Id, drain.Until); // however long the look takes
     }
 
     private void LookEnded(StoredTask task, ConnectionDrain drain, OperationOutcome outcome, ClusterTime now)
     {
-        if (outcome is not OperationOutcome.Draining { OpenConnections: var open })
+        if (outcome is not OperationOutcome.Draining { OpenConnections: var open, Clients: var clients })
         {
             drain.End();
         }
-        else if (drain.End(open, now))
+        else if (drain.End(open, clients, now))
         {
             EndDraining(task);
             Advance(task, now);

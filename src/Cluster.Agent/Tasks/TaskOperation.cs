@@ -46,7 +46,7 @@ public abstract record TaskOperation
     /// Counts the task's inbound connections once. Succeeds with <see cref="OperationOutcome.Draining"/>.
     /// </summary>
     /// <param name="Closing">The network to close to new connections first. Null if it is already closed.</param>
-    public sealed record Drain(NetworkRequest? Closing) : TaskOperation;
+    public sealed record Drain(NetworkRequest? Closing, ServiceId ServiceId) : TaskOperation;
 
     /// <summary>Reloads the secrets and configs that have changed since the container was created.</summary>
     public sealed record Refresh(ValueList<ContainerSecret> Secrets) : TaskOperation;
@@ -79,7 +79,7 @@ public abstract record OperationOutcome
 
     public sealed record Checked(HealthResult Result) : OperationOutcome;
 
-    public sealed record Draining(int OpenConnections) : OperationOutcome;
+    public sealed record Draining(int OpenConnections, TaskClients Clients) : OperationOutcome;
 
     public sealed record Exited(ContainerExit Exit) : OperationOutcome;
 

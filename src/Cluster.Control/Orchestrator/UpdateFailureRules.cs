@@ -70,8 +70,20 @@ internal static class UpdateFailureRules
     /// </summary>
     /// <param name="isHeardBy">The time by which the managers have received the status updates that they missed while
     /// down.</param>
-    public static ClusterTime DeadlineOf(UpdateSlot slot, UpdateStatus update, TimeSpan timeout, ClusterTime isHeardBy) =>
-        Later(Later(Later(slot.New!.Meta.CreatedAt, update.StartedAt), slot.NodeIsUpSince) + timeout, isHeardBy);
+    public static ClusterTime DeadlineOf(UpdateSlot slot, UpdateStatus update, TimeSpan timeout, ClusterTime isHeardBy)
+    {
+        ClusterTime wanted = Later(slot.New!.Meta.CreatedAt, update.StartedAt);
+        ClusterTime possible = Later(slot.NodeIsUpSince, EndOfDrain(slot));
+        return Later(Later(wanted, possible) + timeout, isHeardBy);
+    }
+
+    /// <summary>A new task is not late because the one before it finishes its requests.</summary>
+    private static ClusterTime EndOfDrain(UpdateSlot slot) => slot.Ended?.Status switch
+    {
+        { DrainingSince.IsNone: false } draining => draining.DrainingSince + StopPeriods.MaxDefaultDrain,
+        { State: TaskState.Shutdown } stopped when slot.Old is null => stopped.Since,
+        _ => default,
+    };
 
     private static ClusterTime Later(ClusterTime one, ClusterTime other) => one > other ? one : other;
 

@@ -92,10 +92,12 @@ internal sealed class NetlinkWriter
     }
 
     /// <summary>struct inet_diag_req_v2 for all sockets whose state has its bit in the mask.</summary>
-    public NetlinkWriter DiagnosticsHeader(byte family, byte protocol, int states)
+    /// <param name="extensions">A bit for each further attribute that is wanted.</param>
+    public NetlinkWriter DiagnosticsHeader(byte family, byte protocol, int states, byte extensions = 0)
     {
         Span<byte> part = Take(56);
         (part[0], part[1]) = (family, protocol);
+        part[2] = extensions;
         BinaryPrimitives.WriteInt32LittleEndian(part[4..], states);
         return this;
     }

@@ -80,7 +80,10 @@ public sealed class AcceptQueueTests
         Eventually.HoldsAsync(
             meaning,
             Eventually.Patience,
-            _ => Task.FromResult(OpenConnections.Count() is var count && count != expected ? $"it is {count}" : null),
+            _ =>
+                Task.FromResult(
+                    OpenConnections.List().Count is var count && count != expected ? $"it is {count}" : null
+                ),
             CancellationToken.None
         );
 }

@@ -24,6 +24,8 @@ public sealed class InMemoryNetworkDriver(SimulatedMachine machine, InMemoryCont
         return Task.CompletedTask;
     }
 
+    public Task<TaskClients> ListClientsAsync(TaskId taskId, ServiceId serviceId, CancellationToken ct) => Task.FromResult(TaskClients.None);
+
     public Task<int> CountConnectionsAsync(TaskId taskId, CancellationToken ct)
     {
         ct.ThrowIfCancellationRequested();

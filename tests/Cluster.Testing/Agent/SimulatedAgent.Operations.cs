@@ -162,7 +162,7 @@ public sealed partial class SimulatedAgent
                 return new OperationOutcome.Checked(Machine.CheckHealth(taskId));
             case TaskOperation.Drain drain:
                 if (drain.Closing is not null) Machine.Close(taskId);
-                return new OperationOutcome.Draining(Machine.CountConnections(taskId));
+                return new OperationOutcome.Draining(Machine.CountConnections(taskId), Machine.ListClients(taskId));
             case TaskOperation.Refresh refresh:
                 Machine.RefreshFiles(taskId, refresh.Secrets);
                 break;

@@ -1,3 +1,4 @@
+using Cluster.Agent.Networking;
 using Cluster.Agent.Runtime;
 
 namespace Cluster.Testing.Agent;
@@ -32,6 +33,8 @@ public sealed class SimulatedContainer(ContainerPlan plan)
 
     /// <summary>That others have to it.</summary>
     public int OpenConnections { get; set; }
+
+    public TaskClients Clients { get; set; } = TaskClients.None;
 
     /// <summary>How often its health was checked.</summary>
     public int Checks { get; internal set; }

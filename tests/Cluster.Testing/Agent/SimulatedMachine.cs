@@ -94,6 +94,8 @@ public sealed class SimulatedMachine
     /// <summary>That others have to it.</summary>
     public int CountConnections(TaskId taskId) => _containers.GetValueOrDefault(taskId)?.OpenConnections ?? 0;
 
+    public TaskClients ListClients(TaskId taskId) => _containers.GetValueOrDefault(taskId)?.Clients ?? TaskClients.None;
+
     public void Detach(TaskId taskId) => _networks.Remove(taskId);
 
     public void Reconcile(IReadOnlyCollection<NetworkRequest> wanted)

@@ -65,6 +65,25 @@ public sealed class AgentDrainTests
         Assert.Equal(1, s.Agent.Counts["Stop"]);
     }
 
+    [Theory]
+    [InlineData(null, true, false, 118)]
+    [InlineData(null, true, true, 118)]
+    [InlineData(null, false, false, 2)]
+    [InlineData(20, true, false, 20)]
+    public void Waits_for_a_request_in_progress_by_default_if_another_task_serves(int? period, bool hasAlternative, bool isRestarted, double seconds)
+    {
+        AgentScenario s = Running(period is { } given ? TimeSpan.FromSeconds(given) : null);
+        Container(s).OpenConnections = 1;
+        Container(s).Clients = new([new(Id: 1, ReceivedBytes: 9, SentBytes: 0, TimeSpan.Zero, TimeSpan.Zero)], hasAlternative);
+        s.Manager.Desire(AssignmentBuilder.Id(T), TaskState.Shutdown);
+        s.Run(seconds / 2);
+        if (isRestarted) s.RestartAgent();
+        s.Run(seconds / 2);
+        Assert.False(s.Agent.Counts.ContainsKey("Stop"));
+        s.Run(4);
+        Assert.Equal(1, s.Agent.Counts["Stop"]);
+    }
+
     [Fact]
     public void Goes_on_waiting_after_a_restart_and_not_from_the_beginning()
     {

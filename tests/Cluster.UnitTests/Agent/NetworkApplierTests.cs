@@ -86,6 +86,8 @@ public sealed class NetworkApplierTests
 
         public Task CloseAsync(NetworkRequest request, CancellationToken ct) => throw new NotSupportedException();
 
+        public Task<TaskClients> ListClientsAsync(TaskId taskId, ServiceId serviceId, CancellationToken ct) => throw new NotSupportedException();
+
         public Task<int> CountConnectionsAsync(TaskId taskId, CancellationToken ct) => throw new NotSupportedException();
 
         public Task<bool> IsOpenAsync(TaskId taskId, ValueList<HostPort> ports, CancellationToken ct) => throw new NotSupportedException();

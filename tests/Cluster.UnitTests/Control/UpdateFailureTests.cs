@@ -84,6 +84,25 @@ public sealed class UpdateFailureTests : UpdateTests
     }
 
     [Fact]
+    public void The_time_in_which_the_old_task_finishes_its_requests_does_not_count()
+    {
+        Start(2, new UpdatePolicy { ProgressDeadline = TimeSpan.FromSeconds(30) });
+        Scene.UpdateImage(Web, "lab/web:2");
+        Scene.Settle();
+        Scene.Report(New().Single(), TaskState.Ready);
+        Scene.Settle();
+        TaskRecord old = Scene.State.TasksOfService(Web).Single(task => task.DesiredState == TaskState.Shutdown);
+        Scene.Change(transaction => transaction.Put(old with { Status = old.Status with { DrainingSince = transaction.Now } }));
+        Scene.Advance(TimeSpan.FromSeconds(100));
+        Scene.Report(old, TaskState.Shutdown);
+        Scene.Settle();
+        Scene.Advance(TimeSpan.FromSeconds(29));
+        Assert.Equal(UpdateState.Updating, Service.Update!.State);
+        Scene.Advance(TimeSpan.FromSeconds(2));
+        Assert.Equal(UpdateState.Paused, Service.Update!.State);
+    }
+
+    [Fact]
     public void Restarts_what_fails_meanwhile_from_the_template_that_it_had()
     {
         Start(3, new UpdatePolicy());

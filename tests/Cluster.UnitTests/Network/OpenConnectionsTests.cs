@@ -20,8 +20,8 @@ public sealed class OpenConnectionsTests
             "   6: 0500000A:0050 640200C0:8D05 03 00000000:00000000 01:00000064 00000001     0        0 0 1 0", // it begins
             "   7: 0500000A:0050 640200C0:8D06 03 00000000:00000000 01:00000190 00000002     0        0 0 1 0", // its client has gone
         ];
-        Assert.Equal(3, OpenConnections.Count([.. SocketRow.Parse(table)], hasOverflowed: static () => false));
-        Assert.Equal(4, OpenConnections.Count([.. SocketRow.Parse(table)], hasOverflowed: static () => true));
+        Assert.Equal(3, OpenConnections.List([.. SocketRow.Parse(table)], hasOverflowed: static () => false).Count);
+        Assert.Equal(4, OpenConnections.List([.. SocketRow.Parse(table)], hasOverflowed: static () => true).Count);
         string[] table6 =
         [
             "  sl  local_address                         remote_address                        st tx_queue",
@@ -30,6 +30,6 @@ public sealed class OpenConnectionsTests
             "   2: 0000000000000000FFFF00000100007F:0050 0000000000000000FFFF00000100007F:8D02 01 0",
             "   3: 00000000000000000000000001000000:0050 00000000000000000000000001000000:8D02 01 0",
         ];
-        Assert.Equal(1, OpenConnections.Count([.. SocketRow.Parse(table6)], hasOverflowed: static () => false));
+        Assert.Single(OpenConnections.List([.. SocketRow.Parse(table6)], hasOverflowed: static () => false));
     }
 }

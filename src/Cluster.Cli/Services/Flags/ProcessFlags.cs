@@ -37,7 +37,7 @@ internal sealed class ProcessFlags : SpecFlags
         _stopGrace = Text("--stop-grace-period", "Time between the stop signal and SIGKILL, also for running tasks (default: 10s)");
         _drain = Text(
             "--drain",
-            "Time to drain a task's open connections before it is stopped; 0s disables draining (default: 2s)");
+            "Time to drain a task's open connections before it is stopped; 0s disables draining (default: 2s, requests up to 2m)");
         _labels = List("--container-label", "Container label, key=value", "container label", "its key");
     }
 

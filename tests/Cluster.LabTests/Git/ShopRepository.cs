@@ -49,7 +49,6 @@ internal sealed class ShopRepository(Lab lab) : IAsyncDisposable
             entrypoint: [sh, /start]
             ports: ["${WEB_PORT}:80"]
             healthcheck: *health
-            x-cluster-drain: 5m # on a busy machine a request can take longer than the default
             depends_on:
               migrate: {condition: service_completed_successfully}
             deploy:

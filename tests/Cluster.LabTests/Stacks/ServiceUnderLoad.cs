@@ -27,7 +27,6 @@ internal sealed class ServiceUnderLoad(Lab lab, int replicas, int rate, bool isC
         [
             "--replicas", Text(replicas), "--publish", $"{Text(Port)}:80", "--update-parallelism", "2", "--update-monitor", "1s",
             "--rollback-parallelism", "2", "--rollback-monitor", "1s", "--restart-delay", "1s",
-            "--drain", "5m", // on a busy machine a request can take longer than the default; the wait ends with the last connection
         ];
         string[] container = isChecked
             ? [

@@ -39,7 +39,6 @@ public sealed class ReleaseUpgradeTests(ReleaseLabFixture fixture, ITestOutputHe
     public Task Upgrades_node_by_node_without_a_failed_request_and_back_until_the_last_manager() => fixture.RunAsync(output, async (lab, ct) =>
     {
         var (released, today) = (ReleaseLabFixture.Released, Environment.GetEnvironmentVariable("CLUSTER_PROGRAMS")!);
-        await lab.SetHeartbeatAsync("60s", ct); // nothing is moved from a node because its daemon is slow to start
         await CreateAsync(lab, ct);
         var containers = await UntouchedContainers.ListAsync(lab, lab.Hosts, ct);
         var volume = new UpgradedVolume(lab);

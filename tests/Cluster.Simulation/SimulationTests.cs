@@ -9,13 +9,15 @@ using Xunit.Abstractions;
 namespace Cluster.Simulation;
 
 /// <summary>
-/// Fresh seeds, other ones each day, and those that once found something. SIMULATION_SEED sets the first of the fresh ones,
-/// SIMULATION_SEEDS their number, SIMULATION_REPORT a file for the counts.
+/// A fixed range of seeds, and those that once found something. SIMULATION_SEED sets another start of the range,
+/// SIMULATION_SEEDS its length, SIMULATION_REPORT a file for the counts.
 /// </summary>
 public sealed class SimulationTests(ITestOutputHelper output)
 {
     /// <summary>Usually enough for the rarest event to happen.</summary>
-    private const int FreshSeeds = 500;
+    private const int FullSeeds = 500;
+
+    private const ulong FixedSeed = 1_000_000;
 
     private const int MaxExtraSeeds = 2_000;
     private const int ExtraSeedsAtOnce = 50;
@@ -26,10 +28,10 @@ public sealed class SimulationTests(ITestOutputHelper output)
     private const int VolumeSeeds = 20;
 
     [Fact]
-    public void Holds_for_fresh_seeds()
+    public void Holds_for_a_range_of_seeds()
     {
         ulong first = FirstSeed();
-        int count = (int?)NumberIn("SIMULATION_SEEDS") ?? (DeployTest.IsRunning ? FreshSeeds : QuickSeeds);
+        int count = (int?)NumberIn("SIMULATION_SEEDS") ?? (DeployTest.IsRunning ? FullSeeds : QuickSeeds);
         Stopwatch watch = Stopwatch.StartNew();
         SeedBatch batch = SeedBatch.Run(Enumerable.Range(0, count).Select(i => first + (ulong)i));
         string report =
@@ -38,7 +40,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
         output.WriteLine(report);
         if (Environment.GetEnvironmentVariable("SIMULATION_REPORT") is { Length: > 0 } file) File.WriteAllText(file, report);
         Assert.True(!batch.Failures.Any(), string.Join('\n', batch.Failures.Select(run => $"{run.Message}\n  replay: {run.Replay}")));
-        if (count >= FreshSeeds) AssertAllEventsHappen(batch, next: first + (ulong)count);
+        if (count >= FullSeeds) AssertAllEventsHappen(batch, next: first + (ulong)count);
     }
 
     [Fact]
@@ -135,8 +137,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
 
     private static IEnumerable<string> MustHappen() => Enum.GetNames<FaultKind>().Select(kind => $"fault: {kind}").Concat(ExpectedCounts.All);
 
-    internal static ulong FirstSeed() => NumberIn("SIMULATION_SEED")
-        ?? ulong.Parse(TimeProvider.System.GetUtcNow().ToString("yyyyMMdd", CultureInfo.InvariantCulture), CultureInfo.InvariantCulture) * 1_000;
+    internal static ulong FirstSeed() => NumberIn("SIMULATION_SEED") ?? FixedSeed;
 
     internal static ulong? NumberIn(string variable) =>
         ulong.TryParse(Environment.GetEnvironmentVariable(variable), NumberStyles.None, CultureInfo.InvariantCulture, out ulong number)

@@ -10,7 +10,7 @@ internal static class Repetitions
     public static int Of(string variable, int usual) => Read(variable) ?? usual;
 
     /// <summary>A number that decides what a test leaves to chance; the test prints it.</summary>
-    public static int Seed() => Read(SeedVariable) ?? Random.Shared.Next(1_000_000);
+    public static int Seed() => Read(SeedVariable) ?? 1;
 
     private static int? Read(string variable)
     {

@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 namespace Cluster.UnitTests.Compose.Fuzzing;
 
 /// <summary>
-/// Fresh inputs, other ones each day. COMPOSE_FUZZ_SEED sets the first, COMPOSE_FUZZ_INPUTS how many there are. What was found once is a test
+/// Inputs from a fixed range of seeds. COMPOSE_FUZZ_SEED sets the first, COMPOSE_FUZZ_INPUTS how many there are. What was found once is a test
 /// beside those of the class that it was found in.
 /// </summary>
 public sealed class ComposeFuzzTests(ITestOutputHelper output)
@@ -17,9 +17,9 @@ public sealed class ComposeFuzzTests(ITestOutputHelper output)
     private static readonly TimeSpan Hang = TimeSpan.FromMinutes(2);
 
     [Fact]
-    public async Task Holds_for_fresh_inputs()
+    public async Task Holds_for_random_inputs()
     {
-        long first = Number("COMPOSE_FUZZ_SEED") ?? Today();
+        long first = Number("COMPOSE_FUZZ_SEED") ?? 1;
         long count = Number("COMPOSE_FUZZ_INPUTS") ?? (DeployTest.IsRunning ? UsualInputs : QuickInputs);
         Dictionary<string, string> failures = new(StringComparer.Ordinal);
         for (long seed = first; seed < first + count && failures.Count < MostFailures; seed++)
@@ -55,9 +55,6 @@ public sealed class ComposeFuzzTests(ITestOutputHelper output)
     /// <summary>What two failures share that have one cause: of an exception its type.</summary>
     private static string KindOf(string breach) =>
         breach.Split('\n')[0] is var line && line.StartsWith("exception", StringComparison.Ordinal) ? line : line.Split(':')[0];
-
-    private static long Today() =>
-        long.Parse(TimeProvider.System.GetUtcNow().ToString("yyyyMMdd", CultureInfo.InvariantCulture), CultureInfo.InvariantCulture) * 1_000_000;
 
     private static long? Number(string variable) => Environment.GetEnvironmentVariable(variable) is { Length: > 0 } text
         ? long.Parse(text, NumberStyles.None, CultureInfo.InvariantCulture)

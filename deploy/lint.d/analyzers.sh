@@ -27,24 +27,27 @@ analyzer_config() {
     done
 }
 
+# write_if_changed FILE TEXT
+write_if_changed() {
+    cmp -s "$1" - <<<"$2" || as_caller tee "$1" <<<"$2" >/dev/null
+}
+
 # write_analyzer_configs FILE...: an unchanged configuration keeps its timestamp, so its project is not analyzed again.
 write_analyzer_configs() {
-    local rules project_file project config content
+    local rules project_file project content settings
     rules=$(rules_for_new_files)
     for project_file in {src,tests}/*/*.csproj; do
         project=${project_file%/*}
-        config=$project/obj/lint.globalconfig
         content=$(analyzer_config "$project" "$rules" "$@")
-        if ! cmp -s "$config" - <<<"$content"; then
-            as_caller tee "$config" <<<"$content" >/dev/null
-        fi
+        write_if_changed "$project/obj/lint.globalconfig" "$content"
+        # Without the clone's path, so that another clone reuses the result.
+        settings=(.editorconfig Directory.Build.props tests/Directory.Build.props "$project_file" deploy/lint.d/analyzers.targets)
+        write_if_changed "$project/obj/lint.key" "$(cat - "${settings[@]}" <<<"${content//"[$top/$project/"/[}" | sha256sum)"
     done
 }
 
 # build_with_analyzers SOLUTION: a later Release build without analyzers reuses the output.
 build_with_analyzers() {
-    # A hit in the compiler cache would skip the analyzers.
-    local compiler_cache=''
     build_as_caller "$1" -c Release --no-restore -v q -nologo -clp:NoSummary -p:RunAnalyzers=true \
         "-p:CustomBeforeMicrosoftCommonTargets=$top/deploy/lint.d/analyzers.targets"
 }

@@ -62,10 +62,11 @@ internal static class HostRights
 
     private static bool IsGrantedToOthers(ScopedView view, string host)
     {
-        Grant exact = new(GrantKind.Hostname, host);
+        bool Reserves(Grant grant) =>
+            grant.Kind == GrantKind.Hostname && (grant.Pattern == host || WildcardOf(grant.Pattern) == host);
         return WriterScopes
             .InUse(view.Store)
-            .Where(other => other.Grants.Contains(exact))
+            .Where(other => other.Grants.Any(Reserves))
             .Any(other => !SharesStacks(view.Scope, other));
     }
 

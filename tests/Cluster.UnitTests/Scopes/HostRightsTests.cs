@@ -43,11 +43,12 @@ public sealed class HostRightsTests(ScopedManager cluster) : IClassFixture<Scope
     [Fact]
     public async Task A_pattern_does_not_cover_an_unused_name_that_another_team_is_granted()
     {
-        await cluster.ConnectAsync(UserRole.Operator, "blog", "hostname:reserved.test");
+        await cluster.ConnectAsync(UserRole.Operator, "blog", "hostname:a.five.test");
         await cluster.ConnectAsync(UserRole.Operator, Own, "hostname:ours.test");
         ControlClient team = await cluster.ControlAsync(Pattern);
 
-        await AssertDeniedAsync(CreateAsync(team, Own, "reserved.test"), "--grant hostname:reserved.test");
+        await AssertDeniedAsync(CreateAsync(team, Own, "a.five.test"), "--grant hostname:a.five.test");
+        await AssertDeniedAsync(CreateAsync(team, Own, "*.five.test"), "--grant hostname:*.five.test");
         await CreateAsync(team, Own, "ours.test");
     }
 

@@ -55,7 +55,8 @@ public sealed record ContainerSpec
     public TimeSpan? StopGracePeriod { get; init; }
 
     /// <summary>
-    /// How long incoming connections may drain before the container is asked to stop. Null means 2 s.
+    /// How long incoming connections may drain before the container is asked to stop. Null means 2 s, and up to
+    /// <see cref="StopPeriods.MaxDefaultDrain"/> for requests in progress.
     /// </summary>
     public TimeSpan? DrainPeriod { get; init; }
 

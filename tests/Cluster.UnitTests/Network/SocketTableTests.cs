@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Cluster.Agent.Networking;
 using Cluster.Model.States;
 using Cluster.Network;
 using Cluster.Network.Forwarding;
@@ -56,10 +57,34 @@ public sealed class SocketTableTests
         {
             SocketRow expected = new(IPAddress.Loopback, port, state, 0);
             IReadOnlyList<SocketRow> listed = diagnostics.ListTcp(family, [state]);
-            Assert.Contains(expected, listed);
+            Assert.Contains(expected, listed.Select(socket => socket with { Counters = null }));
             Assert.All(listed, socket => Assert.Equal(state, socket.State));
-            Assert.Contains(expected, SocketTable.Tcp(state));
+            Assert.Contains(expected, SocketTable.Tcp(state).Select(socket => socket with { Counters = null }));
         }
+    }
+
+    [Fact]
+    public void Reads_the_progress_of_a_connection()
+    {
+        using Socket server = new(SocketType.Stream, ProtocolType.Tcp), client = new(SocketType.Stream, ProtocolType.Tcp);
+        int port = Bind(server);
+        server.Listen();
+        client.Connect(IPAddress.Loopback, port);
+        using Socket accepted = server.Accept();
+        accepted.Send(new byte[7]);
+        client.Receive(new byte[7]);
+        client.Send(new byte[5]); // also acknowledges the 7 bytes
+        accepted.Receive(new byte[1]);
+
+        ClientConnection unread = Read();
+        accepted.Receive(new byte[4]);
+
+        Assert.Equal((5, 7, true), (unread.ReceivedBytes, unread.SentBytes, unread.HasBacklog));
+        Assert.Equal((unread.Id, false), (Read().Id, Read().HasBacklog));
+        Assert.True(unread.SinceReceived <= unread.SinceSent);
+
+        ClientConnection Read() =>
+            SocketTable.Tcp(SocketState.Established).Single(socket => socket.Port == port && socket.Address.Equals(IPAddress.Loopback)).Counters!;
     }
 
     [Fact]

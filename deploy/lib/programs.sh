@@ -60,7 +60,7 @@ compile_native() {
             die "packages could not be restored: check the network and nuget.config, then try again"
     done
     rm -rf "$out/native" # not written over: a daemon may run what is there
-    ROSLYN_CACHE_PATH=$compiler_cache dotnet_as_caller build "$top/src/Native.proj" -v m -nologo ${cross:+"-p:CrossArchitecture=$cross"} \
+    build_as_caller "$top/src/Native.proj" -v m -nologo ${cross:+"-p:CrossArchitecture=$cross"} \
         "-p:Programs=Cluster.Daemon%3BCluster.Cli" "-p:ProgramOutput=$out/native" "-p:ClusterBuildId=$build_id" </dev/null 2>&1 |
         as_caller tee "$log" | show_progress || { cat "$log" >&2; die "compiling failed: see the compiler's messages above"; }
     as_caller ln "$out/native/Cluster.Daemon/clusterd" "$out/native/Cluster.Cli/cluster" "$directory/"

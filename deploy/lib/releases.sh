@@ -23,7 +23,7 @@ compile_release() {
     as_caller rm -rf "$directory" "$tree" "$staging"
     as_caller mkdir -p "$tree" "$staging"
     as_caller git -C "$top" archive "$release" | as_caller tar -x -C "$tree"
-    if ! dotnet_as_caller build "$tree/src/Native.proj" -v q -nologo \
+    if ! build_as_caller "$tree/src/Native.proj" -v q -nologo \
         "-p:Programs=Cluster.Daemon%3BCluster.Cli" "-p:ProgramOutput=$tree/native" </dev/null >"$log" 2>&1; then
         cat "$log" >&2
         die "building the release $release failed: see the compiler's messages above"

@@ -125,6 +125,8 @@ IdentitiesOnly yes
 UserKnownHostsFile /dev/null
 StrictHostKeyChecking no
 LogLevel ERROR
+# The tests log in hundreds of times, and the default key exchange costs many times more CPU time.
+KexAlgorithms curve25519-sha256
 TEXT
 cat >"$work/ssh" <<TEXT
 #!/bin/sh

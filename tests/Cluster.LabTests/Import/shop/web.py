@@ -2,21 +2,34 @@
 
 import signal
 import sys
-from contextlib import closing
 from http import HTTPStatus
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
+from queue import Empty, LifoQueue
 
 import psycopg2
 
+# A login costs far more CPU time than a row. A connection that fails does not return here.
+idle: LifoQueue[psycopg2.extensions.connection] = LifoQueue()
+
+
+def connect() -> psycopg2.extensions.connection:
+    password = Path("/run/secrets/db_password").read_text(encoding="utf-8").strip()
+    connection = psycopg2.connect(host="db", user="postgres", password=password, connect_timeout=2)
+    connection.autocommit = True
+    return connection
+
 
 def query(statement: str, *values: int) -> str:
-    password = Path("/run/secrets/db_password").read_text(encoding="utf-8").strip()
-    with closing(psycopg2.connect(host="db", user="postgres", password=password, connect_timeout=2)) as connection:
-        connection.autocommit = True
-        cursor = connection.cursor()
-        cursor.execute(statement, values)
-        return "".join(f"{row[0]}\n" for row in cursor)
+    try:
+        connection = idle.get_nowait()
+    except Empty:
+        connection = connect()
+    cursor = connection.cursor()
+    cursor.execute(statement, values)
+    rows = "".join(f"{row[0]}\n" for row in cursor)
+    idle.put(connection)
+    return rows
 
 
 class Handler(BaseHTTPRequestHandler):

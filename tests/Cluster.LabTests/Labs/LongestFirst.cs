@@ -11,10 +11,15 @@ public sealed class LongestFirst : ITestCollectionOrderer
         Import.ImportTests.Collection,
         QuorumLabCollection.Name, StackLabCollection.Name, ManualLabCollection.Name, ReleaseLabCollection.Name, ClientLabCollection.Name,
         Volumes.VolumeLabCollection.Name, Routes.RouteLabCollection.Name, Doctor.DoctorTests.Name, Ssh.SshTests.Collection,
-        Problems.ProblemAlertTests.Name,
+        Problems.ProblemAlertTests.Name, Of<Recovery.BackupFailureTests>(), Of<Recovery.RestoreDrillTests>(), Of<Recovery.DisasterRecoveryTests>(),
         SmallLabCollection.Name, ImageLabCollection.Name, Tour.QuickStartTests.Collection,
+        Of<Network.DriverContractTests>(), Of<Network.FastPathContractTests>(), Packages.PackagedBinaryTests.Collection,
+        Containers.EngineCollection.Name, Of<Network.Firewalls.HostFirewallTests>(),
     ];
 
     public IEnumerable<ITestCollection> OrderTestCollections(IEnumerable<ITestCollection> testCollections) =>
         testCollections.OrderBy(static collection => Array.IndexOf(Longest, collection.DisplayName) is var place and >= 0 ? place : Longest.Length);
+
+    /// <summary>xunit's name for the collection of a class that declares none.</summary>
+    private static string Of<TClass>() => $"Test collection for {typeof(TClass).FullName}";
 }

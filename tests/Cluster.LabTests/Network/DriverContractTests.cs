@@ -8,14 +8,18 @@ public sealed class DriverContractTests
 {
     public static TheoryData<string> Cases => [.. DriverContract.Cases.Keys];
 
-    public static TheoryData<string> FastPathCases => [.. DriverContract.Cases.Keys.Except(DriverContract.OfUsualPath)];
-
     [Theory, MemberData(nameof(Cases))]
     public async Task Holds_with_nftables(string name)
     {
         await using TestCluster cluster = await TestCluster.StartAsync();
         await DriverContract.Cases[name](cluster);
     }
+}
+
+/// <summary>A class of its own, so that it runs beside the other.</summary>
+public sealed class FastPathContractTests
+{
+    public static TheoryData<string> FastPathCases => [.. DriverContract.Cases.Keys.Except(DriverContract.OfUsualPath)];
 
     [Theory, MemberData(nameof(FastPathCases))]
     public async Task Holds_on_the_fast_path(string name)

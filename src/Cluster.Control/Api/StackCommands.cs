@@ -79,6 +79,7 @@ public static class StackCommands
 
         StackRecord present = stack ?? new StackRecord { Id = new StackId(ids.Next()), Name = spec.Name };
         bool recordsReleases = transaction.Cluster is { FeatureLevel: >= FeatureLevels.Third };
+        bool recordsDeclared = transaction.Cluster is { FeatureLevel: >= FeatureLevels.Fourth };
         StackRelease release = StackReleases.Begin(transaction, spec, deployer.Changes) with
         {
             Commit = commit,
@@ -90,12 +91,11 @@ public static class StackCommands
         {
             Revision = RevisionStamps.Of(transaction, stack is null ? 1 : stack.Revision.Number + 1),
             Release = recordsReleases ? release : null,
+            Declared = recordsDeclared ? StackDeclarations.After(transaction, declared, spec) : null,
         };
         bool isUnchanged = deployer.Changes.Count == 0 && !withData;
         if (stack is not null && isUnchanged && !EndsFailure(transaction, stack, next)) next = stack;
         else if (former is not null) RevisionHistory.Keep(transaction, former, new TransactionWriter(transaction));
-        if (transaction.Cluster is { FeatureLevel: >= FeatureLevels.Fourth })
-            next = next with { Declared = StackDeclarations.After(transaction, declared, spec) };
         transaction.Put(next with { Leaving = deployer.Leaving(next) });
         return new StackDeployment(transaction.FindStackByName(spec.Name)!, deployer.Changes);
     }

@@ -16,6 +16,8 @@ internal sealed record KeptSeed(ulong Seed, string Found)
             20012,
             "a node was removed and leadership changed before the control loops had run: the next leader never replaced the node's tasks"),
         new(20014, "a node was promoted again before its demotion was complete: the group cannot take its removed member back, and tried for ever"),
+        .. ((ulong[])[1000011, 1000149, 1000173, 1000181, 1000183, 1000198, 1000310, 1000389, 1000437]).Select(
+            static seed => new KeptSeed(seed, "a deployment that changed nothing rewrote the stack's declared names")),
         new(
             20261122571,
             "a leader took members for active that it had not heard of: it removed one while another had lost its disk, and had no quorum any more"),

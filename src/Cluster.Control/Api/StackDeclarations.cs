@@ -25,6 +25,17 @@ internal static class StackDeclarations
             file => before.Contains(file) || spec.Secrets.Any(one => one.Kind == file.Kind && one.Name == file.Name)
         );
 
+    /// <summary>Call it after a removal by hand, so that a successor of the same name is external.</summary>
+    public static void Forget(WorkingTransaction transaction, SecretRecord removed)
+    {
+        StackRecord? stack = transaction.FindStackByName(removed.Labels.Get(StackRecord.Label) ?? "");
+        if (stack is { Declared: { } declared } && declared.Contains(removed))
+        {
+            DeclaredObjects remaining = Select(transaction, stack.Name, declared.Contains, declared.Contains);
+            transaction.Put(stack with { Declared = remaining });
+        }
+    }
+
     /// <summary>
     /// Returns the spec that restores a revision without its external objects, or null if a secret or config of its
     /// services was removed.

@@ -94,6 +94,20 @@ public sealed class StackDeclarationsTests
     }
 
     [Fact]
+    public void A_secret_that_is_removed_and_created_again_by_hand_is_external()
+    {
+        Create(SecretKind.Secret, "app_key", 1);
+        StackSpec spec = Using(SecretKind.Secret, "app_key");
+        Deploy(spec with { Secrets = [FileOf(SecretKind.Secret, "app_token", 1)] });
+        Do(t => SecretCommands.Remove(t, SecretKind.Secret, Find(SecretKind.Secret, "app_token")!.Id));
+        Create(SecretKind.Secret, "app_token", 2);
+
+        Deploy(spec, prune: true);
+
+        Assert.Equal(["app_key 1", "app_token 2"], Files());
+    }
+
+    [Fact]
     public void External_objects_are_no_drift()
     {
         Create(SecretKind.Secret, "app_key", 1);

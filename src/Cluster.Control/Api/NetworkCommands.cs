@@ -46,6 +46,7 @@ public static class NetworkCommands
         }
 
         transaction.Delete(network);
+        StackDeclarations.Forget(transaction, network.Spec.Labels);
         return id;
     }
 }

@@ -107,7 +107,7 @@ public static class SecretCommands
 
         if (CheckUnreferenced(transaction, file) is { } needed) return needed;
         foreach (SecretRecord revision in revisions) transaction.Delete(revision);
-        StackDeclarations.Forget(transaction, file);
+        StackDeclarations.Forget(transaction, file.Labels);
         return id;
     }
 

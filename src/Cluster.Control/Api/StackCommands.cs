@@ -87,16 +87,17 @@ public static class StackCommands
             RestoresData = withData,
             PrunesLeftovers = deployer.PrunesLater,
         };
+        ValueList<NetworkId> leaving = deployer.Leaving(present);
         StackRecord next = present with
         {
             Revision = RevisionStamps.Of(transaction, stack is null ? 1 : stack.Revision.Number + 1),
             Release = recordsReleases ? release : null,
-            Declared = recordsDeclared ? StackDeclarations.After(transaction, declared, spec) : null,
+            Declared = recordsDeclared ? StackDeclarations.After(transaction, declared, spec, leaving) : null,
         };
         bool isUnchanged = deployer.Changes.Count == 0 && !withData;
         if (stack is not null && isUnchanged && !EndsFailure(transaction, stack, next)) next = stack;
         else if (former is not null) RevisionHistory.Keep(transaction, former, new TransactionWriter(transaction));
-        transaction.Put(next with { Leaving = deployer.Leaving(next) });
+        transaction.Put(next with { Leaving = leaving });
         return new StackDeployment(transaction.FindStackByName(spec.Name)!, deployer.Changes);
     }
 

@@ -17,21 +17,36 @@ internal static class StackDeclarations
     }
 
     /// <summary>Returns what is declared after a deployment of the spec has been written.</summary>
-    public static DeclaredObjects After(StoreView view, DeclaredObjects before, StackSpec spec) =>
-        Select(
+    /// <param name="pruned">The networks that exist only until their tasks have stopped.</param>
+    public static DeclaredObjects After(
+        StoreView view,
+        DeclaredObjects before,
+        StackSpec spec,
+        ValueList<NetworkId> pruned
+    )
+    {
+        bool Stays(NetworkRecord network) => before.Contains(network) && !pruned.Contains(network.Id);
+        return Select(
             view,
             spec.Name,
-            network => before.Contains(network) || spec.Networks.Any(one => one.Name == network.Spec.Name),
+            network => Stays(network) || spec.Networks.Any(one => one.Name == network.Spec.Name),
             file => before.Contains(file) || spec.Secrets.Any(one => one.Kind == file.Kind && one.Name == file.Name)
         );
+    }
 
     /// <summary>Call it after a removal by hand, so that a successor of the same name is external.</summary>
-    public static void Forget(WorkingTransaction transaction, SecretRecord removed)
+    /// <param name="removed">The labels of the removed object.</param>
+    public static void Forget(WorkingTransaction transaction, Labels removed)
     {
-        StackRecord? stack = transaction.FindStackByName(removed.Labels.Get(StackRecord.Label) ?? "");
-        if (stack is { Declared: { } declared } && declared.Contains(removed))
+        StackRecord? stack = transaction.FindStackByName(removed.Get(StackRecord.Label) ?? "");
+        if (stack?.Declared is not { } declared)
         {
-            DeclaredObjects remaining = Select(transaction, stack.Name, declared.Contains, declared.Contains);
+            return;
+        }
+
+        DeclaredObjects remaining = Select(transaction, stack.Name, declared.Contains, declared.Contains);
+        if (remaining != declared)
+        {
             transaction.Put(stack with { Declared = remaining });
         }
     }
@@ -50,7 +65,8 @@ internal static class StackDeclarations
         bool IsExternalNetwork(string name) =>
             view.FindNetworkByName(name) is { } present
             && StackMembers.IsOf(stack.Name, present.Spec.Labels)
-            && !declared.Contains(present);
+            && !declared.Contains(present)
+            && !stack.Leaving.Contains(present.Id);
 
         IEnumerable<SecretReference> removed = former
             .Services.SelectMany(static service => service.Container.Secrets)
@@ -88,7 +104,7 @@ internal static class StackDeclarations
         return Select(
             view,
             stack.Name,
-            network => deployments.Contains(network.Meta.CreatedAt) || stack.Leaving.Contains(network.Id),
+            network => deployments.Contains(network.Meta.CreatedAt),
             file => deployments.Contains(file.Meta.CreatedAt)
         );
     }

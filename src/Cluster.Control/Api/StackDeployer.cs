@@ -134,7 +134,8 @@ internal sealed class StackDeployer(WorkingTransaction transaction, StackSpec sp
             return ClusterError.FailedPrecondition(
                 $"network {network.Name} already exists with other settings, and only labels and attachable can change: remove the stack first, "
                     + "or give the network another name");
-        if (next == present.Spec) return null;
+        bool wasPruned = transaction.FindStackByName(spec.Name)?.Leaving.Contains(present.Id) == true;
+        if (next == present.Spec && !wasPruned) return null;
         transaction.Put(present with { Spec = next });
         return Note(StackAction.Updated, StackMember.Network, network.Name);
     }

@@ -107,6 +107,69 @@ public sealed class StackDeclarationsTests
         Assert.Equal(["app_key 1", "app_token 2"], Files());
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_network_that_is_gone_and_created_again_by_hand_is_external(bool wasPruned)
+    {
+        NetworkSpec network = new() { Name = "app_extra", Labels = Mark };
+        Create(SecretKind.Secret, "app_key", 1);
+        StackSpec spec = Using(SecretKind.Secret, "app_key");
+        Deploy(spec with { Networks = [network] });
+        NetworkRecord first = _scene.State.FindNetworkByName(network.Name)!;
+        if (wasPruned)
+        {
+            Deploy(spec, prune: true);
+            _scene.Change(t => t.Delete(first));
+        }
+        else
+        {
+            Do(t => NetworkCommands.Remove(t, first.Id));
+        }
+
+        Do(t => NetworkCommands.Create(t, network, _scene.Ids));
+        Deploy(spec, prune: true);
+
+        Assert.Empty(Stack.Leaving);
+        Assert.NotNull(_scene.State.FindNetworkByName(network.Name));
+    }
+
+    [Fact]
+    public void A_rollback_keeps_a_network_that_was_pruned_but_is_not_gone_yet()
+    {
+        Create(SecretKind.Secret, "app_key", 1);
+        StackSpec spec = Using(SecretKind.Secret, "app_key");
+        NetworkSpec network = new() { Name = "app_extra", Labels = Mark };
+        Deploy(spec with { Networks = [network] });
+        Deploy(spec, prune: true);
+        Assert.Single(Stack.Leaving);
+
+        _scene.Do(t => StackCommands.Rollback(t, Stack.Id, revision: 1, _scene.Ids));
+
+        Assert.Empty(Stack.Leaving);
+        Assert.Equal([network.Name], Stack.Declared!.Networks);
+    }
+
+    [Fact]
+    public void A_rollback_is_refused_if_a_config_of_its_routes_was_removed()
+    {
+        Create(SecretKind.Secret, "app_key", 1);
+        StackSpec spec = Using(SecretKind.Secret, "app_key");
+        ServiceSpec routed = spec.Services[0] with
+        {
+            Routes = [RouteSyntax.Parse("a.test,tls=off,error-page=app_page").Value],
+        };
+        Deploy(spec with { Services = [routed], Secrets = [FileOf(SecretKind.Config, "app_page", 1)] });
+        Deploy(spec);
+        _scene.Change(t => t.Delete(Find(SecretKind.Config, "app_page")!));
+
+        ClusterError? error = null;
+        _scene.Change(t => error = StackCommands.Rollback(t, Stack.Id, revision: 1, _scene.Ids).Error);
+
+        Assert.Contains("app_page", error?.Message, StringComparison.Ordinal);
+        Assert.Empty(_scene.State.FindServiceByName("app_web")!.Spec.Routes);
+    }
+
     [Fact]
     public void External_objects_are_no_drift()
     {

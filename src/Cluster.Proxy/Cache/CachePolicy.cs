@@ -71,17 +71,6 @@ internal static class CachePolicy
         "CF-IPCountry",
     ];
 
-    /// <summary>Prefixes of the media types of files that are the same for all visitors.</summary>
-    private static readonly string[] AssetTypes =
-    [
-        "image/",
-        "font/",
-        "text/css",
-        "text/javascript",
-        "application/javascript",
-        "application/wasm",
-    ];
-
     /// <summary>Whether the request may get a stored response, and leave one.</summary>
     public static bool MayUseCache(ProxiedRequest request)
     {
@@ -205,13 +194,7 @@ internal static class CachePolicy
     {
         CacheControlHeaderValue? control = new ResponseHeaders(response).CacheControl;
         bool hasLifetime = HasMaxAge(control) || response.Expires.Count > 0;
-        if (hasLifetime || control is { Public: true })
-        {
-            return true;
-        }
-
-        string type = response.ContentType.ToString();
-        return Array.Exists(AssetTypes, prefix => type.StartsWith(prefix, StringComparison.OrdinalIgnoreCase));
+        return hasLifetime || control is { Public: true };
     }
 
     private static bool HasMaxAge(CacheControlHeaderValue? control) =>

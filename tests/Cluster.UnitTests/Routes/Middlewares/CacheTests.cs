@@ -97,7 +97,7 @@ public sealed class CacheTests : ScriptedSite
     [InlineData("2", "")]
     [InlineData("2", "", "Content-Type: text/html")]
     [InlineData("2", "", "Content-Type: application/pdf")]
-    [InlineData("1", "", "Content-Type: text/css; charset=utf-8")]
+    [InlineData("2", "", "Content-Type: image/jpeg")]
     [InlineData("1", "", Fresh)]
     [InlineData("1", ",response-header=Cache-Control:public")]
     public async Task Another_address_gets_only_a_response_that_is_meant_for_all(

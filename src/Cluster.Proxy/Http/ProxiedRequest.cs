@@ -64,8 +64,10 @@ internal sealed class ProxiedRequest(HttpContext http, IHttpForwarder forwarder,
 
     public bool HasBody => http.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody != false;
 
-    public bool IsGrpc =>
-        http.Request.ContentType is { } type
+    public bool IsGrpc => IsGrpcType(http.Request.ContentType);
+
+    public static bool IsGrpcType(string? type) =>
+        type is not null
         && type.StartsWith("application/grpc", StringComparison.OrdinalIgnoreCase)
         && !type.StartsWith("application/grpc-web", StringComparison.OrdinalIgnoreCase);
 

@@ -15,14 +15,6 @@ internal sealed class TaskProbe(Backend task, TimeProvider time)
 {
     public const string UserAgent = "cluster-probe";
 
-    /// <summary>It has no effect, and a gRPC server that lacks it responds too.</summary>
-    private const string GrpcMethod = "/grpc.health.v1.Health/Check";
-
-    private const string GrpcType = "application/grpc";
-
-    /// <summary>The prefix of a gRPC message: no compression, and a length of zero.</summary>
-    private static readonly byte[] EmptyGrpcMessage = new byte[5];
-
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
     /// <summary>A task that has responded is asked again only to notice a fault that hits all versions.</summary>
@@ -88,7 +80,9 @@ internal sealed class TaskProbe(Backend task, TimeProvider time)
             using HttpRequestMessage request = CreateRequest(route);
             using HttpResponseMessage response = await task.ClientFor(RequestKind.Small)
                 .SendAsync(request, timeout.Token);
-            return (int)response.StatusCode;
+            return GrpcHealthCall.IsGrpc(response)
+                ? await CallGrpcAsync(route, timeout.Token)
+                : (int)response.StatusCode;
         }
         catch (Exception e) when (e is BadHttpRequestException or FormatException)
         {
@@ -112,18 +106,11 @@ internal sealed class TaskProbe(Backend task, TimeProvider time)
     private async Task<int> CallGrpcAsync(LiveRoute route, CancellationToken ct)
     {
         using HttpRequestMessage request = CreateRequest(route);
-        request.Method = HttpMethod.Post;
-        request.RequestUri = new Uri(request.RequestUri!, GrpcMethod);
-        request.Version = HttpVersion.Version20;
-        request.Headers.TE.Add(new("trailers"));
-        request.Content = new ByteArrayContent(EmptyGrpcMessage) { Headers = { ContentType = new(GrpcType) } };
+        GrpcHealthCall.Prepare(request);
         try
         {
             using HttpResponseMessage response = await task.ClientFor(RequestKind.Stream).SendAsync(request, ct);
-            string type = response.Content.Headers.ContentType?.MediaType ?? "";
-            bool isGrpc =
-                type.StartsWith(GrpcType, StringComparison.Ordinal) || response.Headers.Contains("grpc-status");
-            return isGrpc ? (int)response.StatusCode : ProbeStatus.NoResponse;
+            return await GrpcHealthCall.ReadStatusAsync(response, ct);
         }
         catch (Exception e) when (IsMissingResponse(e))
         {
@@ -132,7 +119,7 @@ internal sealed class TaskProbe(Backend task, TimeProvider time)
     }
 
     private static bool IsMissingResponse(Exception e) =>
-        e is HttpRequestException or SocketException or OperationCanceledException;
+        e is HttpRequestException or SocketException or IOException or OperationCanceledException;
 
     private HttpRequestMessage CreateRequest(LiveRoute route)
     {

@@ -35,19 +35,33 @@ public sealed class TaskProbeTests : RunningProxy
     }
 
     [Theory, Needs(Rpc.Interop.PythonProcess.Grpc)]
-    [InlineData("")]
-    [InlineData("/shop.Orders,scheme=h2c")]
-    public async Task A_real_gRPC_server_passes(string options)
+    [InlineData("", "", 200)]
+    [InlineData("/shop.Orders,scheme=h2c", "", 200)]
+    [InlineData("", "SERVING", 200)]
+    [InlineData("", "UNAUTHENTICATED", 200)]
+    [InlineData("", "NOT_SERVING", 503)]
+    [InlineData(",scheme=h2c", "NOT_SERVING", 503)]
+    [InlineData("", "UNAVAILABLE", 503)]
+    [InlineData("", "INTERNAL", 500)]
+    public async Task A_real_gRPC_server_passes_unless_it_reports_a_failure(string options, string health, int expected)
     {
         const string Script = """
             import concurrent.futures, grpc, sys
             server = grpc.server(concurrent.futures.ThreadPoolExecutor(1))
+            health = sys.argv[1]
+            def check(request, context):
+                if health.endswith("SERVING"):
+                    return bytes([8, 1 if health == "SERVING" else 2])
+                context.abort(grpc.StatusCode[health], "")
+            if health:
+                methods = {"Check": grpc.unary_unary_rpc_method_handler(check)}
+                server.add_generic_rpc_handlers([grpc.method_handlers_generic_handler("grpc.health.v1.Health", methods)])
             port = server.add_insecure_port("127.0.0.1:0")
             server.start()
             print(port, flush=True)
             sys.stdin.read()
             """;
-        ProcessStartInfo start = new("/usr/bin/python3", ["-c", Script])
+        ProcessStartInfo start = new("/usr/bin/python3", ["-c", Script, health])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
@@ -59,7 +73,7 @@ public sealed class TaskProbeTests : RunningProxy
 
             V1.ProxyStatus status = await ProbeUntilKnownAsync();
 
-            Assert.Equal(200, status.Counters[^1].ProbeStatus);
+            Assert.Equal(expected, status.Counters[^1].ProbeStatus);
         }
         finally
         {

@@ -1,4 +1,5 @@
 using Cluster.Control.Routes;
+using Cluster.Manager.Routes;
 using Cluster.Model.Identities;
 using Cluster.Model.Routes;
 using Cluster.Model.Specs;
@@ -55,15 +56,14 @@ internal static class HostRights
             return RouteCondition.SelectsHost(route.Condition, host);
         }
 
-        return route.Host == WildcardOf(host) || host == WildcardOf(route.Host);
+        return route.Host == SiteValidity.WildcardOf(host) || host == SiteValidity.WildcardOf(route.Host);
     }
-
-    private static string? WildcardOf(string host) => host.Split('.', 2) is [_, var parent] ? $"*.{parent}" : null;
 
     private static bool IsGrantedToOthers(ScopedView view, string host)
     {
         bool Reserves(Grant grant) =>
-            grant.Kind == GrantKind.Hostname && (grant.Pattern == host || WildcardOf(grant.Pattern) == host);
+            grant.Kind == GrantKind.Hostname
+            && (grant.Pattern == host || SiteValidity.WildcardOf(grant.Pattern) == host);
         return WriterScopes
             .InUse(view.Store)
             .Where(other => other.Grants.Any(Reserves))

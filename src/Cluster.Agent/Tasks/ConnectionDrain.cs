@@ -72,7 +72,7 @@ internal sealed class ConnectionDrain
         // No other task can serve a host port while this one holds it.
         bool followsRequests = OwnPeriodOf(assignment) is null && assignment.HostPorts.IsEmpty;
         ConnectionDrain watch = new(since, closingAt, limit, followsRequests ? new() : null) { ServiceId = assignment.ServiceId };
-        if (followsRequests) watch.AllowAnotherLook(now);
+        if (followsRequests) watch.AllowAnotherPoll(now);
         return watch.Until > now ? watch : null;
     }
 
@@ -98,7 +98,7 @@ internal sealed class ConnectionDrain
             return Until <= now;
         }
 
-        AllowAnotherLook(now);
+        AllowAnotherPoll(now);
         return now >= _closedAt + _limit && !_requests.Observe(clients.Connections, now);
     }
 
@@ -122,7 +122,7 @@ internal sealed class ConnectionDrain
 
     private static TimeSpan? OwnPeriodOf(TaskAssignment task) => (task.StopPeriods ?? StopPeriods.Of(task.Template.Container)).Drain;
 
-    private void AllowAnotherLook(ClusterTime now)
+    private void AllowAnotherPoll(ClusterTime now)
     {
         ClusterTime wanted = now + Timeout + _limit, latest = Since + StopPeriods.MaxDefaultDrain;
         Until = wanted < latest ? wanted : latest;

@@ -26,14 +26,14 @@ internal sealed class RequestProgress
 
     /// <summary>The requests in progress as they were first seen. A connection that drops out does not return.</summary>
     private Dictionary<ulong, Request>? _requests;
-    private ClusterTime _firstLook;
+    private ClusterTime _firstPoll;
 
-    /// <summary>Takes a new look at the connections, and returns whether a request is in progress.</summary>
+    /// <summary>Records the connections of one poll, and returns whether a request is in progress.</summary>
     public bool Observe(IEnumerable<ClientConnection> connections, ClusterTime now)
     {
         if (_requests is null)
         {
-            _firstLook = now;
+            _firstPoll = now;
         }
 
         Dictionary<ulong, Request> continuing = [];
@@ -42,7 +42,7 @@ internal sealed class RequestProgress
             Request? request = _requests is null
                 ? new(connection, connection)
                 : _requests.GetValueOrDefault(connection.Id);
-            if (request is not null && !IsSession(request, connection, now - _firstLook))
+            if (request is not null && !IsSession(request, connection, now - _firstPoll))
             {
                 continuing[connection.Id] = request with { Last = connection };
             }

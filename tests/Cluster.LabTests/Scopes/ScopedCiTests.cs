@@ -73,6 +73,7 @@ public sealed class ScopedCiTests(SmallLabFixture fixture, ITestOutputHelper out
                 "deploy",
                 $"--git={repository.Url}",
                 "--branch=main",
+                "--prune",
                 "-c",
                 "compose.yml",
                 $"--git-secret={Stack}_key",

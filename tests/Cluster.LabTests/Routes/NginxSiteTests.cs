@@ -1,0 +1,92 @@
+using Cluster.LabTests.Labs;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Cluster.LabTests.Routes;
+
+/// <summary>Routes to nginx as a gRPC server, and as an application that admits visitors by their address.</summary>
+[Collection(RouteLabCollection.Name)]
+public sealed class NginxSiteTests(RouteLabFixture fixture, ITestOutputHelper output)
+{
+    [Fact]
+    public Task A_server_that_speaks_only_gRPC_deploys() => fixture.RunAsync(output, async (lab, ct) =>
+        {
+            const string Server =
+                "listen 50051 http2; default_type application/grpc; add_header grpc-status 0; return 200 reply;";
+            await DeployAsync(lab, "rpc", "rpc.test,port=50051", Server, ct);
+
+            string[] call = ["--http2", "-H", "Content-Type: application/grpc", "-d", "", "https://rpc.test/a.B/C"];
+            await GetsAsync(lab, "lan", call, "reply", ct);
+            Assert.DoesNotContain("rpc_web", (await lab.ClusterAsync(["status"], ct)).Output, StringComparison.Ordinal);
+
+            (await lab.ClusterAsync(["stack", "rm", "rpc"], ct)).OrThrow();
+        });
+
+    [Fact]
+    public Task The_cache_gives_a_stranger_only_public_responses() => fixture.RunAsync(output, async (lab, ct) =>
+        {
+            const string Server = $$"""
+                listen 80;
+                location / { add_header Cache-Control public; return 200 $request_id; }
+                location /staff { if ($http_x_real_ip != {{Lab.LanAddress}}) { return 403 refused; } return 200 private; }
+                location /cdn { expires 1h; add_header CDN-Cache-Control private; return 200 $request_id; }
+                """;
+            await DeployAsync(lab, "office", "office.test,cache=1h", Server, ct);
+
+            foreach (string url in new[] { "http://office.test/staff", "http://office.test/staff/scan.jpg" })
+            {
+                await GetsAsync(lab, "lan", [url], "private", ct);
+                Assert.Equal("refused", await FetchAsync(lab, "m1", [url], ct));
+            }
+
+            Assert.True(await IsSharedAsync("http://office.test/"));
+            Assert.False(await IsSharedAsync("http://office.test/cdn"));
+
+            (await lab.ClusterAsync(["stack", "rm", "office"], ct)).OrThrow();
+
+            async Task<bool> IsSharedAsync(string url)
+            {
+                string first = await FetchAsync(lab, "lan", [url], ct);
+                Assert.Matches("^[0-9a-f]{32}$", first);
+                return first == await FetchAsync(lab, "m1", [url], ct);
+            }
+        });
+
+    private static async Task DeployAsync(Lab lab, string stack, string route, string server, CancellationToken ct)
+    {
+        string file = $$"""
+            services:
+              web:
+                image: lab/nginx:1
+                entrypoint: [/usr/sbin/nginx, -c, /conf]
+                configs: [conf]
+                x-cluster-routes: ["{{route}}"]
+            configs:
+              conf:
+                content: |
+                  user root; daemon off; pid /tmp/pid; events {}
+                  http {
+                    access_log off; client_body_temp_path /tmp/a; proxy_temp_path /tmp/b;
+                    fastcgi_temp_path /tmp/c; uwsgi_temp_path /tmp/d; scgi_temp_path /tmp/e;
+                    server { {{server.ReplaceLineEndings(" ").Replace("$", "$$", StringComparison.Ordinal)}} }
+                  }
+            """;
+        (await lab.ClusterWithInputAsync("m1", file, ["stack", "deploy", "-c", "-", stack], ct)).OrThrow();
+    }
+
+    /// <summary>Sends a request from a host to the proxy of m1, and returns the body or curl's error.</summary>
+    private static async Task<string> FetchAsync(Lab lab, string from, string[] request, CancellationToken ct)
+    {
+        string[] curl = ["curl", "-sSk", "--connect-to", $"::{Lab.AddressOf("m1")}:", .. request];
+        CommandResult result = await lab.ExecuteAsync(from, curl, ct);
+        return result.Output + result.Errors;
+    }
+
+    private static Task GetsAsync(Lab lab, string from, string[] request, string body, CancellationToken ct) =>
+        Eventually.HoldsAsync(
+            $"{request[^1]} responds with '{body}'",
+            Eventually.Patience,
+            async token => await FetchAsync(lab, from, request, token) is var got && got != body ? got : null,
+            ct
+        );
+}

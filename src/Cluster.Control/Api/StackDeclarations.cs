@@ -62,11 +62,17 @@ internal static class StackDeclarations
             view.FindSecretByName(kind, name) is { } present
             && StackMembers.IsOf(stack.Name, present.Labels)
             && !declared.Contains(present);
-        bool IsExternalNetwork(string name) =>
-            view.FindNetworkByName(name) is { } present
-            && StackMembers.IsOf(stack.Name, present.Spec.Labels)
-            && !declared.Contains(present)
-            && !stack.Leaving.Contains(present.Id);
+        bool IsExternalNetwork(string name)
+        {
+            if (view.FindNetworkByName(name) is not { } present)
+            {
+                // A Compose file declares only the networks that its services use.
+                return !former.Services.SelectMany(static service => service.Networks).Any(used => used.Name == name);
+            }
+
+            bool wasDeclared = declared.Contains(present) || stack.Leaving.Contains(present.Id);
+            return StackMembers.IsOf(stack.Name, present.Spec.Labels) && !wasDeclared;
+        }
 
         IEnumerable<SecretReference> removed = former
             .Services.SelectMany(static service => service.Container.Secrets)

@@ -151,6 +151,23 @@ public sealed class StackDeclarationsTests
     }
 
     [Fact]
+    public void A_rollback_creates_only_the_missing_networks_that_its_services_use()
+    {
+        Create(SecretKind.Secret, "app_key", 1);
+        StackSpec spec = Using(SecretKind.Secret, "app_key");
+        ServiceSpec attached = spec.Services[0] with { Networks = [new("app_back", default, [])] };
+        Deploy(spec with { Services = [attached], Networks = [new() { Name = "app_back", Labels = Mark }] });
+        Do(t => NetworkCommands.Create(t, new() { Name = "app_extra", Labels = Mark }, _scene.Ids));
+        Deploy(spec);
+        _scene.Change(t => t.Delete(t.FindNetworkByName("app_back")!));
+        Do(t => NetworkCommands.Remove(t, t.FindNetworkByName("app_extra")!.Id));
+
+        Do(t => StackCommands.Rollback(t, Stack.Id, revision: 1, _scene.Ids));
+
+        Assert.Equal(["app_back"], StackMembers.NetworksOf(_scene.State, "app").Select(one => one.Spec.Name));
+    }
+
+    [Fact]
     public void A_rollback_is_refused_if_a_config_of_its_routes_was_removed()
     {
         Create(SecretKind.Secret, "app_key", 1);

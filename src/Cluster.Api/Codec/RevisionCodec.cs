@@ -15,6 +15,7 @@ public static class RevisionCodec
         FileIds = { model.Secrets.Select(static id => id.ToString()) },
         Outcome = model.Outcome,
         Release = model.Release?.ToProto(),
+        Declared = model.Declared?.ToProto(),
     };
 
     public static Revision ToModel(this V1.Revision proto) => new()
@@ -28,6 +29,7 @@ public static class RevisionCodec
         Secrets = proto.FileIds.Select(static id => FieldReader.RequiredId<SecretId>(id, "file_ids")).ToValueList(),
         Outcome = proto.Outcome,
         Release = proto.Release?.ToModel(),
+        Declared = proto.Declared?.ToModel(),
     };
 
     public static V1.RevisionStamp ToProto(this RevisionStamp model) =>

@@ -16,9 +16,7 @@ public static class StackCodec
         DataRollback = model.DataRollback?.ToProto(),
         Release = model.Release?.ToProto(),
         Git = model.Git?.ToProto(),
-        Declared = model.Declared is { } names
-            ? new() { Networks = { names.Networks }, Secrets = { names.Secrets }, Configs = { names.Configs } }
-            : null,
+        Declared = model.Declared?.ToProto(),
     };
 
     public static StackRecord ToModel(this V1.Stack proto) => new()
@@ -34,8 +32,14 @@ public static class StackCodec
         DataRollback = proto.DataRollback?.ToModel(),
         Release = proto.Release?.ToModel(),
         Git = proto.Git?.ToModel(),
-        Declared = proto.Declared is { } names ? new([.. names.Networks], [.. names.Secrets], [.. names.Configs]) : null,
+        Declared = proto.Declared?.ToModel(),
     };
+
+    internal static V1.DeclaredObjects ToProto(this DeclaredObjects model) =>
+        new() { Networks = { model.Networks }, Secrets = { model.Secrets }, Configs = { model.Configs } };
+
+    internal static DeclaredObjects ToModel(this V1.DeclaredObjects proto) =>
+        new([.. proto.Networks], [.. proto.Secrets], [.. proto.Configs]);
 }
 
 /// <summary>Encodes stack specs and the secrets and configs in them.</summary>

@@ -20,6 +20,7 @@ public static class RevisionHistory
         By = stack.Revision.By,
         NodeName = stack.Revision.NodeName,
         Release = stack.Release,
+        Declared = StackDeclarations.Recorded(view, stack),
         Services = StackMembers.ServicesOf(view, stack.Name).Where(static service => !service.Removing).Select(static service => service.Spec)
             .OrderBy(static spec => spec.Name, StringComparer.Ordinal).ToValueList(),
         Networks = StackMembers.NetworksOf(view, stack.Name).Where(network => !stack.Leaving.Contains(network.Id))

@@ -50,10 +50,9 @@ public static class StackCommands
             return ClusterError.FailedPrecondition(
                 $"the data of stack {stack.Name} was rolled back to before revision {number}: "
                     + "add --with-data, or deploy that version again, which runs its migrations");
-        if (StackDeclarations.Restore(transaction, stack, former) is not { } spec)
-            return ClusterError.FailedPrecondition(
-                $"stack {stack.Name} cannot roll back to revision {number}: a secret or config that it used was removed");
-        return Apply(transaction, spec, prune: true, ids, former.Release?.Commit ?? "", restored: number, withData);
+        Result<StackSpec> spec = new RollbackSpec(transaction, stack, former).Build();
+        if (spec.Error is { } error) return error;
+        return Apply(transaction, spec.Value, prune: true, ids, former.Release?.Commit ?? "", restored: number, withData);
     }
 
     /// <param name="restored">The revision that a rollback restores, or 0.</param>

@@ -16,6 +16,10 @@ internal static class StackDeclarations
         return stack.Declared ?? Infer(view, stack);
     }
 
+    /// <summary>Returns the recorded names whose objects the stack still has, or null if none were recorded.</summary>
+    public static DeclaredObjects? Recorded(StoreView view, StackRecord stack) =>
+        stack.Declared is { } declared ? Select(view, stack.Name, declared.Contains, declared.Contains) : null;
+
     /// <summary>Returns what is declared after a deployment of the spec has been written.</summary>
     /// <param name="pruned">The networks that exist only until their tasks have stopped.</param>
     public static DeclaredObjects After(
@@ -39,61 +43,10 @@ internal static class StackDeclarations
     public static void Forget(WorkingTransaction transaction, Labels removed)
     {
         StackRecord? stack = transaction.FindStackByName(removed.Get(StackRecord.Label) ?? "");
-        if (stack?.Declared is not { } declared)
-        {
-            return;
-        }
-
-        DeclaredObjects remaining = Select(transaction, stack.Name, declared.Contains, declared.Contains);
-        if (remaining != declared)
+        if (stack is not null && Recorded(transaction, stack) is { } remaining && remaining != stack.Declared)
         {
             transaction.Put(stack with { Declared = remaining });
         }
-    }
-
-    /// <summary>
-    /// Returns the spec that restores a revision without its external objects, or null if a secret or config of its
-    /// services was removed.
-    /// </summary>
-    public static StackSpec? Restore(StoreView view, StackRecord stack, Revision former)
-    {
-        DeclaredObjects declared = Of(view, stack);
-        bool IsExternal(SecretKind kind, string name) =>
-            view.FindSecretByName(kind, name) is { } present
-            && StackMembers.IsOf(stack.Name, present.Labels)
-            && !declared.Contains(present);
-        bool IsExternalNetwork(string name)
-        {
-            if (view.FindNetworkByName(name) is not { } present)
-            {
-                // A Compose file declares only the networks that its services use.
-                return !former.Services.SelectMany(static service => service.Networks).Any(used => used.Name == name);
-            }
-
-            bool wasDeclared = declared.Contains(present) || stack.Leaving.Contains(present.Id);
-            return StackMembers.IsOf(stack.Name, present.Spec.Labels) && !wasDeclared;
-        }
-
-        IEnumerable<SecretReference> removed = former
-            .Services.SelectMany(static service => service.Container.Secrets)
-            .Where(file => former.Secrets.Contains(file.Id) && view.GetSecret(file.Id) is null);
-        if (!removed.All(file => IsExternal(file.Kind, file.Name)))
-        {
-            return null;
-        }
-
-        return new StackSpec
-        {
-            Name = stack.Name,
-            Networks = former.Networks.Where(network => !IsExternalNetwork(network.Name)).ToValueList(),
-            Secrets = former
-                .Secrets.Select(view.GetSecret)
-                .OfType<SecretRecord>()
-                .Where(file => !IsExternal(file.Kind, file.Name))
-                .Select(static file => file.ToSpec())
-                .ToValueList(),
-            Services = former.Services.Select(ServiceBinding.Unbind).ToValueList(),
-        };
     }
 
     /// <summary>

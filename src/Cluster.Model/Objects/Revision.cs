@@ -34,6 +34,9 @@ public sealed record Revision
 
     /// <summary>See <see cref="StackRecord.Release"/>. Null for a service.</summary>
     public StackRelease? Release { get; init; }
+
+    /// <summary>See <see cref="StackRecord.Declared"/>. Null for a service.</summary>
+    public DeclaredObjects? Declared { get; init; }
 }
 
 /// <param name="Owner">The id of the service or stack.</param>

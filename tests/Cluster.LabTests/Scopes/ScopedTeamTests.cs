@@ -9,13 +9,17 @@ namespace Cluster.LabTests.Scopes;
 public sealed class ScopedTeamTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     [Fact]
-    public Task A_rollback_keeps_a_rotated_secret() => fixture.RunAsync(output, async (lab, ct) =>
+    public Task A_rollback_restores_what_the_file_declared_and_keeps_changes_by_hand() =>
+        fixture.RunAsync(output, async (lab, ct) =>
         {
             using CiMachine team = new(lab, ct);
             await team.LogInAsync("bank-team", "--stack", "bank", "--grant", "image:lab/web");
             await team.OkAsync("cluster", "secret", "create", "bank_key", await team.WriteAsync("key", "leaked"));
             await DeployBankAsync(team, version: 1);
+            await team.OkAsync("cluster", "network", "create", "bank_removed");
             await DeployBankAsync(team, version: 2);
+            await team.OkAsync("cluster", "network", "rm", "bank_removed");
+            await team.OkAsync("cluster", "network", "create", "bank_added");
             await team.OkAsync("cluster", "secret", "update", "bank_key", await team.WriteAsync("key", "rotated"));
             await team.OkAsync("cluster", "secret", "create", "bank_next", team.PathOf("key"));
 
@@ -24,6 +28,10 @@ public sealed class ScopedTeamTests(SmallLabFixture fixture, ITestOutputHelper o
             const string Print = "echo $VERSION $(cat /run/secrets/key)";
             Assert.Equal("1 rotated", await team.OkAsync("cluster", "exec", "bank_web.1", "sh", "-c", Print));
             Assert.Contains("bank_next", await team.OkAsync("cluster", "secret", "ls"), StringComparison.Ordinal);
+            string networks = await team.OkAsync("cluster", "network", "ls");
+            Assert.Contains("bank_v1", networks, StringComparison.Ordinal);
+            Assert.Contains("bank_added", networks, StringComparison.Ordinal);
+            Assert.DoesNotContain("bank_removed", networks, StringComparison.Ordinal);
             await team.OkAsync("cluster", "stack", "rm", "bank");
         });
 
@@ -63,7 +71,9 @@ public sealed class ScopedTeamTests(SmallLabFixture fixture, ITestOutputHelper o
     {
         string file = $$"""
             services:
-              web: { image: "lab/web:1", secrets: [key], environment: [VERSION={{version}}] }
+              web: { image: "lab/web:1", secrets: [key], environment: [VERSION={{version}}], networks: [v{{version}}] }
+            networks:
+              v{{version}}: {}
             secrets:
               key: { external: true, name: bank_key }
             """;

@@ -51,7 +51,7 @@ public sealed class ThirdReleaseDataTests() : SecondLevelDataTests("3f94be66")
         StoreSnapshot state = Stored.Log();
         Cluster.Model.Objects.StackRecord team = state.FindStackByName("team")!;
 
-        StackSpec restored = StackDeclarations.Restore(state, team, state.RevisionsOf(team.Id.Value).First())!;
+        StackSpec restored = new RollbackSpec(state, team, state.RevisionsOf(team.Id.Value).First()).Build().Value;
 
         Assert.Equal(
             ["team_release", "team_token"],

@@ -150,21 +150,62 @@ public sealed class StackDeclarationsTests
         Assert.Equal([network.Name], Stack.Declared!.Networks);
     }
 
-    [Fact]
-    public void A_rollback_creates_only_the_missing_networks_that_its_services_use()
+    [Theory]
+    [InlineData(FeatureLevels.Third, "app_declared app_extra app_used")]
+    [InlineData(FeatureLevels.Fourth, "app_declared app_used")]
+    public void A_rollback_creates_the_missing_networks_that_it_may_need(int level, string expected)
     {
+        _scene = new(featureLevel: level);
         Create(SecretKind.Secret, "app_key", 1);
-        StackSpec spec = Using(SecretKind.Secret, "app_key");
-        ServiceSpec attached = spec.Services[0] with { Networks = [new("app_back", default, [])] };
-        Deploy(spec with { Services = [attached], Networks = [new() { Name = "app_back", Labels = Mark }] });
+        Do(t => NetworkCommands.Create(t, new() { Name = "app_used", Labels = Mark }, _scene.Ids));
         Do(t => NetworkCommands.Create(t, new() { Name = "app_extra", Labels = Mark }, _scene.Ids));
-        Deploy(spec);
-        _scene.Change(t => t.Delete(t.FindNetworkByName("app_back")!));
-        Do(t => NetworkCommands.Remove(t, t.FindNetworkByName("app_extra")!.Id));
+        StackSpec spec = Using(SecretKind.Secret, "app_key");
+        ServiceSpec attached = spec.Services[0] with { Networks = [new("app_used", default, [])] };
+        Deploy(spec with { Services = [attached], Networks = [new() { Name = "app_declared", Labels = Mark }] });
+        Deploy(spec, prune: true);
+        foreach (NetworkRecord network in StackMembers.NetworksOf(_scene.State, "app"))
+        {
+            _scene.Change(t => t.Delete(network));
+        }
 
         Do(t => StackCommands.Rollback(t, Stack.Id, revision: 1, _scene.Ids));
 
-        Assert.Equal(["app_back"], StackMembers.NetworksOf(_scene.State, "app").Select(one => one.Spec.Name));
+        IEnumerable<string> names = StackMembers.NetworksOf(_scene.State, "app").Select(one => one.Spec.Name);
+        Assert.Equal(expected.Split(' '), names.Order(StringComparer.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(SecretKind.Secret)]
+    [InlineData(SecretKind.Config)]
+    public void A_rollback_is_refused_while_a_declared_file_is_missing_that_no_service_uses(SecretKind kind)
+    {
+        Create(kind, "app_key", 1);
+        StackSpec spec = Using(kind, "app_key");
+        Deploy(spec with { Secrets = [FileOf(kind, "app_shared", 1)] });
+        Deploy(spec with { Secrets = [FileOf(kind, "app_shared", 2)] });
+        Do(t => SecretCommands.Remove(t, kind, Find(kind, "app_shared")!.Id));
+
+        ClusterError? error = null;
+        _scene.Change(t => error = StackCommands.Rollback(t, Stack.Id, revision: 1, _scene.Ids).Error);
+        Assert.Contains("app_shared", error?.Message, StringComparison.Ordinal);
+
+        Create(kind, "app_shared", 3);
+        Do(t => StackCommands.Rollback(t, Stack.Id, revision: 1, _scene.Ids));
+        Assert.Equal(["app_key 1", "app_shared 3"], Files());
+    }
+
+    [Fact]
+    public void A_rollback_does_not_need_a_declared_file_that_was_gone_before_the_revision_ended()
+    {
+        Create(SecretKind.Secret, "app_key", 1);
+        StackSpec spec = Using(SecretKind.Secret, "app_key");
+        Deploy(spec with { Secrets = [FileOf(SecretKind.Secret, "app_old", 1)] });
+        _scene.Change(t => t.Delete(Find(SecretKind.Secret, "app_old")!));
+        Deploy(spec with { Secrets = [FileOf(SecretKind.Secret, "app_new", 1)] });
+
+        Do(t => StackCommands.Rollback(t, Stack.Id, revision: 1, _scene.Ids));
+
+        Assert.Equal(["app_key 1"], Files());
     }
 
     [Fact]

@@ -63,7 +63,8 @@ internal sealed record SiteValidity(string Issuer, DateTimeOffset NotBefore, Dat
     public static string? WildcardOf(string host)
     {
         int dot = host.IndexOf('.', StringComparison.Ordinal);
-        return dot < 0 || host.StartsWith('*') || System.Net.IPAddress.TryParse(host, out _) ? null : $"*{host[dot..]}";
+        bool isWildcard = host.StartsWith("*.", StringComparison.Ordinal);
+        return dot < 0 || isWildcard || System.Net.IPAddress.TryParse(host, out _) ? null : $"*{host[dot..]}";
     }
 
     public bool Covers(string host) => Names.Contains(host) || Names.Contains(WildcardOf(host));

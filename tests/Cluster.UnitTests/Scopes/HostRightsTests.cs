@@ -52,6 +52,18 @@ public sealed class HostRightsTests(ScopedManager cluster) : IClassFixture<Scope
         await CreateAsync(team, Own, "ours.test");
     }
 
+    [Theory]
+    [InlineData("*-api.six.test", "*.six.test")]
+    [InlineData("api-*.seven.test", "*.seven.test")]
+    [InlineData("*.eight.test", "*.eight.test")]
+    public async Task A_pattern_does_not_cover_a_wildcard_over_another_teams_pattern(string theirs, string wanted)
+    {
+        await cluster.ConnectAsync(UserRole.Operator, "blog", $"hostname:{theirs}");
+        ControlClient team = await cluster.ControlAsync(Pattern);
+
+        await AssertDeniedAsync(CreateAsync(team, Own, wanted), $"--grant hostname:{wanted}");
+    }
+
     [Fact]
     public async Task A_team_keeps_its_site_under_a_later_wildcard_but_cannot_roll_back_to_it()
     {

@@ -12,18 +12,7 @@ public sealed class QuietSiteTests(RouteLabFixture fixture, ITestOutputHelper ou
     private const string Service = "quiet";
 
     /// <summary>A shell script for the image lab/nginx:1. Every response has the status $STATUS.</summary>
-    private const string Script = """
-        busybox cat >/tmp/nginx.conf <<END
-        daemon off; pid /tmp/pid; error_log /dev/stderr; events { }
-        http {
-            access_log off;
-            client_body_temp_path /tmp/a; proxy_temp_path /tmp/b; fastcgi_temp_path /tmp/c;
-            uwsgi_temp_path /tmp/d; scgi_temp_path /tmp/e;
-            server { listen 80; return $STATUS; }
-        }
-        END
-        exec /usr/sbin/nginx -c /tmp/nginx.conf
-        """;
+    private static readonly string Script = NginxScript.Of("server { listen 80; return $STATUS; }");
 
     [Fact]
     public Task A_good_release_completes_with_a_warning_and_one_that_only_fails_is_rolled_back() =>

@@ -17,19 +17,10 @@ internal sealed class FaultyCluster(Lab lab, CancellationToken ct) : IAsyncDispo
     private const string Hungry =
         "busybox mkfifo /dev/shm/pipe; exec 3<>/dev/shm/pipe; exec busybox dd if=/dev/zero of=/dev/shm/pipe bs=48M";
 
-    private const string Site = """
-        busybox cat >/tmp/nginx.conf <<END
-        daemon off; pid /tmp/pid; error_log /dev/stderr; events { }
-        http {
-            access_log off;
-            client_body_temp_path /tmp/a; proxy_temp_path /tmp/b; fastcgi_temp_path /tmp/c;
-            uwsgi_temp_path /tmp/d; scgi_temp_path /tmp/e;
-            server { listen 80; location / { return 200; } location /broken { return 500; } }
-        }
-        END
-        echo serving
-        exec /usr/sbin/nginx -c /tmp/nginx.conf
-        """;
+    private static readonly string Site = NginxScript.Of(
+        "server { listen 80; location / { return 200; } location /broken { return 500; } }",
+        before: "echo serving"
+    );
 
     private readonly CancellationTokenSource _leaving = CancellationTokenSource.CreateLinkedTokenSource(ct);
     private volatile string _visitedPath = "broken";

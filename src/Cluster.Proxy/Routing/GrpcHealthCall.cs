@@ -1,6 +1,8 @@
 using System.Net.Http.Headers;
 using Cluster.Model.Scaling;
 using Cluster.Proxy.Http;
+using Google.Protobuf;
+using Grpc.Health.V1;
 using Microsoft.AspNetCore.Http;
 using GrpcStatus = Grpc.Core.StatusCode;
 
@@ -10,13 +12,12 @@ namespace Cluster.Proxy.Routing;
 internal static class GrpcHealthCall
 {
     private const string Method = "/grpc.health.v1.Health/Check";
-    private const int MaxResponseBytes = 256;
+    private const int MaxResponseBytes = 64 << 10;
 
-    /// <summary>The prefix of a gRPC message: no compression, and a length of zero.</summary>
-    private static readonly byte[] EmptyMessage = new byte[5];
+    /// <summary>A gRPC message begins with a compression flag and its length.</summary>
+    private const int PrefixBytes = 5;
 
-    /// <summary>A message of two bytes: field 1, the status, with the value NOT_SERVING.</summary>
-    private static ReadOnlySpan<byte> NotServingMessage => [0, 0, 0, 0, 2, 0x08, 2];
+    private static readonly byte[] EmptyMessage = new byte[PrefixBytes];
 
     /// <summary>Turns a request into the call, and keeps its server and headers.</summary>
     public static void Prepare(HttpRequestMessage request)
@@ -50,17 +51,37 @@ internal static class GrpcHealthCall
         {
             GrpcStatus.Unavailable => StatusCodes.Status503ServiceUnavailable,
             GrpcStatus.Internal or GrpcStatus.DataLoss => StatusCodes.Status500InternalServerError,
+
+            // Clients fail a call that ends without a status.
+            null when response.IsSuccessStatusCode => ProbeStatus.NoResponse,
             _ => (int)response.StatusCode,
         };
     }
 
     private static async Task<GrpcStatus?> ReadBodyAsync(HttpResponseMessage response, CancellationToken ct)
     {
-        byte[] body = new byte[MaxResponseBytes];
-        Stream stream = await response.Content.ReadAsStreamAsync(ct);
-        int length = await stream.ReadAtLeastAsync(body, body.Length, throwOnEndOfStream: false, ct);
-        bool isNotServing = body.AsSpan(0, length).SequenceEqual(NotServingMessage);
-        return isNotServing ? GrpcStatus.Unavailable : StatusIn(response.TrailingHeaders);
+        await response.Content.LoadIntoBufferAsync(MaxResponseBytes, ct);
+        byte[] body = await response.Content.ReadAsByteArrayAsync(ct);
+        return IsNotServing(body) ? GrpcStatus.Unavailable : StatusIn(response.TrailingHeaders);
+    }
+
+    private static bool IsNotServing(ReadOnlySpan<byte> body)
+    {
+        if (body.Length < PrefixBytes)
+        {
+            return false;
+        }
+
+        try
+        {
+            HealthCheckResponse message = HealthCheckResponse.Parser.ParseFrom(body[PrefixBytes..]);
+            return message.Status == HealthCheckResponse.Types.ServingStatus.NotServing;
+        }
+        catch (InvalidProtocolBufferException)
+        {
+            // A server with one handler for all methods responds with a message of its own.
+            return false;
+        }
     }
 
     private static GrpcStatus? StatusIn(HttpResponseHeaders headers)

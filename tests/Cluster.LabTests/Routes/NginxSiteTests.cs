@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Cluster.LabTests.Labs;
 using Xunit;
 using Xunit.Abstractions;
@@ -9,15 +10,25 @@ namespace Cluster.LabTests.Routes;
 public sealed class NginxSiteTests(RouteLabFixture fixture, ITestOutputHelper output)
 {
     [Fact]
-    public Task A_server_that_speaks_only_gRPC_deploys() => fixture.RunAsync(output, async (lab, ct) =>
+    public Task A_server_that_speaks_only_gRPC_deploys_unless_its_calls_fail() =>
+        fixture.RunAsync(output, async (lab, ct) =>
         {
-            const string Server =
-                "listen 50051 http2; default_type application/grpc; add_header grpc-status 0; return 200 reply;";
+            const string Server = """
+                listen 50051 http2; default_type application/grpc;
+                add_trailer grpc-status "${STATUS-0}"; return 200 reply${STATUS+-broken};
+                """;
             await DeployAsync(lab, "rpc", "rpc.test,port=50051", Server, ct);
 
             string[] call = ["--http2", "-H", "Content-Type: application/grpc", "-d", "", "https://rpc.test/a.B/C"];
             await GetsAsync(lab, "lan", call, "reply", ct);
             Assert.DoesNotContain("rpc_web", (await lab.ClusterAsync(["status"], ct)).Output, StringComparison.Ordinal);
+
+            // The pause outlasts the test, so only a verdict can end this update. Status 13 is INTERNAL.
+            string[] update = ["service", "update", "--update-strategy=canary", "--update-pause=1h"];
+            CommandResult bad = await lab.ClusterAsync([.. update, "--env-add=STATUS=13", "rpc_web"], ct);
+            Assert.Equal(1, bad.ExitCode);
+            Assert.Contains("failed the test requests", bad.Errors, StringComparison.Ordinal);
+            await GetsAsync(lab, "lan", call, "reply", ct);
 
             (await lab.ClusterAsync(["stack", "rm", "rpc"], ct)).OrThrow();
         });
@@ -27,9 +38,9 @@ public sealed class NginxSiteTests(RouteLabFixture fixture, ITestOutputHelper ou
         {
             const string Server = $$"""
                 listen 80;
-                location / { add_header Cache-Control public; return 200 $request_id; }
-                location /staff { if ($http_x_real_ip != {{Lab.LanAddress}}) { return 403 refused; } return 200 private; }
-                location /cdn { expires 1h; add_header CDN-Cache-Control private; return 200 $request_id; }
+                location / { add_header Cache-Control public; return 200 \$request_id; }
+                location /staff { if (\$http_x_real_ip != {{Lab.LanAddress}}) { return 403 refused; } return 200 private; }
+                location /cdn { expires 1h; add_header CDN-Cache-Control private; return 200 \$request_id; }
                 """;
             await DeployAsync(lab, "office", "office.test,cache=1h", Server, ct);
 
@@ -54,22 +65,13 @@ public sealed class NginxSiteTests(RouteLabFixture fixture, ITestOutputHelper ou
 
     private static async Task DeployAsync(Lab lab, string stack, string route, string server, CancellationToken ct)
     {
-        string file = $$"""
+        string script = NginxScript.Of($"server {{ {server} }}").Replace("$", "$$", StringComparison.Ordinal);
+        string file = $"""
             services:
               web:
                 image: lab/nginx:1
-                entrypoint: [/usr/sbin/nginx, -c, /conf]
-                configs: [conf]
-                x-cluster-routes: ["{{route}}"]
-            configs:
-              conf:
-                content: |
-                  user root; daemon off; pid /tmp/pid; events {}
-                  http {
-                    access_log off; client_body_temp_path /tmp/a; proxy_temp_path /tmp/b;
-                    fastcgi_temp_path /tmp/c; uwsgi_temp_path /tmp/d; scgi_temp_path /tmp/e;
-                    server { {{server.ReplaceLineEndings(" ").Replace("$", "$$", StringComparison.Ordinal)}} }
-                  }
+                entrypoint: [/bin/sh, -c, "{JsonEncodedText.Encode(script)}"]
+                x-cluster-routes: ["{route}"]
             """;
         (await lab.ClusterWithInputAsync("m1", file, ["stack", "deploy", "-c", "-", stack], ct)).OrThrow();
     }

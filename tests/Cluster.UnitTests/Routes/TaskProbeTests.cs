@@ -1,6 +1,8 @@
 using System.Diagnostics;
+using System.Net;
 using Cluster.Model.Ids;
 using Cluster.Model.Scaling;
+using Cluster.Proxy.Routing;
 using Xunit;
 using V1 = Cluster.Api.V1;
 
@@ -41,6 +43,8 @@ public sealed class TaskProbeTests : RunningProxy
     [InlineData("", "UNAUTHENTICATED", 200)]
     [InlineData("", "NOT_SERVING", 503)]
     [InlineData(",scheme=h2c", "NOT_SERVING", 503)]
+    [InlineData("", "NOT_SERVING with a reason", 503)]
+    [InlineData("", "another format", 200)]
     [InlineData("", "UNAVAILABLE", 503)]
     [InlineData("", "INTERNAL", 500)]
     public async Task A_real_gRPC_server_passes_unless_it_reports_a_failure(string options, string health, int expected)
@@ -49,9 +53,15 @@ public sealed class TaskProbeTests : RunningProxy
             import concurrent.futures, grpc, sys
             server = grpc.server(concurrent.futures.ThreadPoolExecutor(1))
             health = sys.argv[1]
+            messages = {
+                "SERVING": bytes([8, 1]),
+                "NOT_SERVING": bytes([8, 2]),
+                "NOT_SERVING with a reason": bytes([8, 2, 18, 4]) + b"full",
+                "another format": bytes(1000),
+            }
             def check(request, context):
-                if health.endswith("SERVING"):
-                    return bytes([8, 1 if health == "SERVING" else 2])
+                if health in messages:
+                    return messages[health]
                 context.abort(grpc.StatusCode[health], "")
             if health:
                 methods = {"Check": grpc.unary_unary_rpc_method_handler(check)}
@@ -79,6 +89,18 @@ public sealed class TaskProbeTests : RunningProxy
         {
             server.Kill();
         }
+    }
+
+    [Fact]
+    public async Task A_gRPC_call_that_ends_without_a_status_is_no_response()
+    {
+        using HttpResponseMessage response = new()
+        {
+            Version = HttpVersion.Version20,
+            Content = new ByteArrayContent([]) { Headers = { ContentType = new("application/grpc") } },
+        };
+
+        Assert.Equal(ProbeStatus.NoResponse, await GrpcHealthCall.ReadStatusAsync(response, CancellationToken.None));
     }
 
     private async Task<V1.ProxyStatus> ProbeUntilKnownAsync()

@@ -164,6 +164,9 @@ internal static partial class DriverContract
         {
             connection.SendBufferSize = bytes;
             for (int sent = 0; sent < bytes;) sent += await connection.SendAsync(new byte[bytes - sent]);
+
+            // Closing is not enough: a process that another test is starting has a copy of the descriptor until its exec.
+            connection.Shutdown(SocketShutdown.Send);
         }
 
         server.Dispose();

@@ -72,8 +72,8 @@ internal sealed partial class ContainerController
     {
         while (true)
         {
-            StandaloneContainer known = Container;
-            NetworkSandbox? network = await networks.KeepLocalAsync(known, ct);
+            (StandaloneContainer known, NetworkSandbox? network) =
+                await WithNetworkLockAsync(async current => (current, await networks.KeepLocalAsync(current, ct)), ct);
             if (network is not null && known.Status.Attached != known.Places)
             {
                 await options.Runtime.RefreshNetworkAsync(known.PlanIn(network), ct);

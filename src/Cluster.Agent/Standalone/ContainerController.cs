@@ -14,6 +14,7 @@ internal sealed partial class ContainerController(
     private static readonly TimeSpan RetryPeriod = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
+    private readonly SemaphoreSlim _networkLock = new(1, 1);
     private StandaloneContainer _container = container;
     private StopOptions? _stopping;
     private TaskCompletionSource _changed = New();
@@ -93,6 +94,23 @@ internal sealed partial class ContainerController(
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             throw new RuntimeException($"the desired state of container {Container.Name} cannot be stored: {e.Message}", IsTemporary: true, e);
+        }
+    }
+
+    /// <summary>
+    /// Runs an operation that asks the managers for networks. A container has one such request at a time, so a second
+    /// operation would replace the request that the first is waiting for.
+    /// </summary>
+    public async Task<T> WithNetworkLockAsync<T>(Func<StandaloneContainer, Task<T>> operation, CancellationToken ct)
+    {
+        await _networkLock.WaitAsync(ct);
+        try
+        {
+            return await operation(Container);
+        }
+        finally
+        {
+            _networkLock.Release();
         }
     }
 

@@ -72,7 +72,8 @@ internal sealed class SharedNetworks(
     {
         try
         {
-            if (cluster.Want(container)) await cluster.WaitAsync(container.Id, ct);
+            // A restart replaces the request, as does the start of a container that shares the network.
+            while (cluster.Want(container)) await cluster.WaitAsync(container.Id, ct);
             CheckSubnets(cluster.Complete(container));
         }
         catch (Exception)

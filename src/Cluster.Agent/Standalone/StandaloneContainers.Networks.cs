@@ -110,6 +110,12 @@ public sealed partial class StandaloneContainers
             lock (_naming) return Change(controller, container => DefaultBridgeRules.Connect(container, network, address, isInternal));
         }
 
+        return await controller.WithNetworkLockAsync(_ => ConnectLockedAsync(controller, network, address, links, ct), ct);
+    }
+
+    private async Task<Result<StandaloneContainer>> ConnectLockedAsync(
+        ContainerController controller, NetworkAttachment network, NetworkAddress address, ValueList<LocalLink> links, CancellationToken ct)
+    {
         if (controller.Container is { Status.State: LocalState.Running } running)
         {
             Result<StandaloneContainer> next = LocalNetworkRules.Connect(LocalLinks.With(running, links), network, address, _made, [], IsInCluster);

@@ -48,7 +48,8 @@ public sealed class ClusterNetworkTests : LocalMachineTest
         Assert.Empty(Machine.Containers.Attachments);
 
         connecting = Machine.Containers.ConnectAsync(controller, new NetworkAttachment("back", default, []), default, Ct);
-        await managers.AnswerAsync(Ct);
+        await managers.WhenAskedForAsync("back", Ct);
+        await managers.TellAsync("", Ct);
         Assert.True((await connecting).IsOk);
         await controller.UntilAsync(static container => container.Status.Attached == container.Places, Ct);
         Assert.Equal([LocalManagers.AddressOf(1)], Machine.Machine.Networks[controller.Container.Id].Addresses);
@@ -56,4 +57,44 @@ public sealed class ClusterNetworkTests : LocalMachineTest
         await controller.UntilAsync(static container => container.Status.Attached == container.Places, Ct);
         Assert.Empty(Machine.Machine.Networks[controller.Container.Id].Addresses);
     }
+
+    [Fact]
+    public async Task A_rename_does_not_hide_the_refusal_of_a_network()
+    {
+        LocalManagers managers = new(Machine);
+        ContainerController controller = await Machine.StartAsync(LocalMachine.Spec("debug"), Ct);
+        for (int round = 0; round < 50; round++)
+        {
+            Task connecting = ConnectAsync(controller, "closed");
+            await managers.WhenAskedForAsync("closed", Ct);
+            controller.Rename($"debug{round}");
+            await Task.Yield();
+            await managers.TellAsync("not attachable", Ct);
+
+            await Assert.ThrowsAsync<RuntimeException>(() => connecting);
+            Assert.Empty(controller.Container.Spec.Networks);
+        }
+    }
+
+    [Fact]
+    public async Task Simultaneous_connects_each_get_their_own_answer()
+    {
+        LocalManagers managers = new(Machine);
+        ContainerController controller = await Machine.StartAsync(LocalMachine.Spec("debug"), Ct);
+        Task refused = ConnectAsync(controller, "closed");
+        await managers.WhenAskedForAsync("closed", Ct);
+        Task granted = ConnectAsync(controller, "back");
+
+        Assert.Equal("closed", Assert.Single(Assert.Single(managers.Asked).Networks).Name);
+        await managers.TellAsync("not attachable", Ct);
+        await Assert.ThrowsAsync<RuntimeException>(() => refused);
+        await managers.WhenAskedForAsync("back", Ct);
+        await managers.TellAsync("", Ct);
+        await granted;
+
+        Assert.Equal("back", Assert.Single(controller.Container.Spec.Networks).Name);
+    }
+
+    private Task<Result<StandaloneContainer>> ConnectAsync(ContainerController controller, string network) =>
+        Machine.Containers.ConnectAsync(controller, new NetworkAttachment(network, default, []), default, Ct);
 }

@@ -34,6 +34,11 @@ internal sealed class LocalManagers
         await TellAsync(obstacle, ct);
     }
 
+    public async Task WhenAskedForAsync(string network, CancellationToken ct)
+    {
+        while (!Asked.SelectMany(static one => one.Networks).Any(one => one.Name == network)) await _news.Reader.ReadAsync(ct);
+    }
+
     /// <param name="obstacle">Why nobody gets anything; empty: all do.</param>
     public Task TellAsync(string obstacle, CancellationToken ct) => _machine.Containers.NetworksOfCluster.ApplyAsync(
         new NetworkTable([Back], [], []) { Attachments = Asked.Select((one, i) => Given(one, (uint)i + 1, obstacle)).ToValueList() }, ct);

@@ -78,8 +78,8 @@ public sealed partial class NodeInsight(string directory, InsightSources sources
                 { Present: not null, ForProblems: true } => new NodeAnswer { Present = await _forProblems.ReadAsync(ct) },
                 { Present: { } asked } => await PresentAsync(withTasks: asked.TasksOf.Length > 0, ct),
                 { Timelines: { } asked } => TimelinesOf(asked.TaskIds),
-                { Ways: { } ways } => (await InTurnAsync(
-                    _tracingTurn, () => sources.TraceAsync([.. ways.Ports.Select(PortOf)], ways.Arriving, ct), ct))
+                { Ways: { } ways } => (await _tracingTurn.RunAsync(
+                    () => sources.TraceAsync([.. ways.Ports.Select(PortOf)], ways.Arriving, ct), ct))
                     .ToProto(),
                 { Check: { } check } when Doctor is { } doctor => await doctor.AnswerAsync(check, ct),
                 { Probe: { } probe } when Doctor is { } doctor => await doctor.AnswerAsync(probe, ct),
@@ -89,19 +89,6 @@ public sealed partial class NodeInsight(string directory, InsightSources sources
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             throw new RuntimeException(e.Message, IsTemporary: true, e);
-        }
-    }
-
-    private static async Task<T> InTurnAsync<T>(SemaphoreSlim turn, Func<Task<T>> work, CancellationToken ct)
-    {
-        await turn.WaitAsync(ct);
-        try
-        {
-            return await work();
-        }
-        finally
-        {
-            turn.Release();
         }
     }
 
@@ -129,7 +116,7 @@ public sealed partial class NodeInsight(string directory, InsightSources sources
     private async Task<NodeAnswer> SeriesAsync(Api.V1.SeriesQuestion series, CancellationToken ct)
     {
         await RefreshAsync(ct);
-        return await InTurnAsync(_seriesTurn, () =>
+        return await _seriesTurn.RunAsync(() =>
         {
             FigureSample? open = _stored is { } stored && _newest is { } newest
                 && newest.Uptime - stored.Uptime >= Shortest ? newest.Since(stored) : null;
@@ -152,7 +139,7 @@ public sealed partial class NodeInsight(string directory, InsightSources sources
         lock (_refreshLock)
         {
             if (_refresh.IsCompleted && _newest is { } last && time.GetElapsedTime(_started) - last.Uptime >= Shortest)
-                _refresh = Task.Run(() => InTurnAsync(_readingTurn, () => TryReadAsync(_running), _running), _running);
+                _refresh = Task.Run(() => _readingTurn.RunAsync(() => TryReadAsync(_running), _running), _running);
             refresh = _refresh;
         }
 

@@ -101,18 +101,8 @@ internal sealed partial class ContainerController(
     /// Runs an operation that asks the managers for networks. A container has one such request at a time, so a second
     /// operation would replace the request that the first is waiting for.
     /// </summary>
-    public async Task<T> WithNetworkLockAsync<T>(Func<StandaloneContainer, Task<T>> operation, CancellationToken ct)
-    {
-        await _networkLock.WaitAsync(ct);
-        try
-        {
-            return await operation(Container);
-        }
-        finally
-        {
-            _networkLock.Release();
-        }
-    }
+    public Task<T> WithNetworkLockAsync<T>(Func<StandaloneContainer, Task<T>> operation, CancellationToken ct) =>
+        _networkLock.RunAsync(() => operation(Container), ct);
 
     /// <summary>Renames the container without interrupting the current step.</summary>
     public void Rename(string name) => Change(container => container with { Spec = container.Spec with { Name = name } });

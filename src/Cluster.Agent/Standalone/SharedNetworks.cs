@@ -304,16 +304,5 @@ internal sealed class SharedNetworks(
     private static RuntimeException Taken(LocalPort port, string user) =>
         new($"port {port.PublishedPort}/{PortSyntax.Name(port.Protocol)} is already allocated: it is used by {user}", IsTemporary: true);
 
-    private async Task<T> LockedAsync<T>(Func<Task<T>> work, CancellationToken ct)
-    {
-        await _turn.WaitAsync(ct);
-        try
-        {
-            return await work();
-        }
-        finally
-        {
-            _turn.Release();
-        }
-    }
+    private Task<T> LockedAsync<T>(Func<Task<T>> work, CancellationToken ct) => _turn.RunAsync(work, ct);
 }

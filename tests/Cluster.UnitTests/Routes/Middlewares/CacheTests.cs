@@ -108,7 +108,9 @@ public sealed class CacheTests : ScriptedSite
     {
         Site = context => Responding(200, $"{Requests}", headers)(context);
         await RouteAsync($"cache=1m{options}");
-        await GetAsync("/", "Connection: close");
+
+        // The proxy stores a response after sending it. Only a request on the same connection waits for that.
+        await GetAsync("/");
         Assert.Equal("1", (await GetAsync("/", "Connection: close")).Body);
 
         Visitor = System.Net.IPAddress.Parse("127.0.0.9");

@@ -35,6 +35,7 @@ public sealed class ClockSkewTests : IDisposable
         await using RunningManager follower = await leader.AddAsync(new SetClock { Ahead = TimeSpan.FromHours(1) });
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         X509Certificate2 certificate = await leader.JoinWorkerAsync(key);
+        await follower.WaitUntilKnownAsync(certificate);
         string id = CertificateIdentity.TryRead(certificate)!.NodeId.ToString();
         await using RpcChannel admin = leader.Connect(leader.ManagerCertificate);
         using AsyncServerStreamingCall<WatchBatch> watch = new Watch.WatchClient(admin).Watch(new WatchRequest { Kinds = { WatchKind.Node } });

@@ -41,6 +41,7 @@ public sealed class ExecTests : IAsyncLifetime
         _leader = await RunningManager.StartAsync();
         _follower = await _leader.AddAsync();
         _certificate = await _leader.JoinWorkerAsync(_key);
+        await _follower.WaitUntilKnownAsync(_certificate);
         DispatcherClient agent = new(new DispatcherClientOptions
         {
             NodeId = CertificateIdentity.TryRead(_certificate)!.NodeId,

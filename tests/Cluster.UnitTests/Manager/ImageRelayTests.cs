@@ -26,6 +26,7 @@ public sealed class ImageRelayTests
         await using RunningManager leader = await RunningManager.StartAsync(), follower = await leader.AddAsync();
         using ECDsa holderKey = ECDsa.Create(ECCurve.NamedCurves.nistP256), askerKey = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         using X509Certificate2 holder = await leader.JoinWorkerAsync(holderKey), asker = await leader.JoinWorkerAsync(askerKey);
+        await follower.WaitUntilKnownAsync(holder);
         DispatcherClient agent = new(new DispatcherClientOptions
         {
             NodeId = CertificateIdentity.TryRead(holder)!.NodeId,

@@ -20,6 +20,7 @@ public sealed class NodeNewsTests
         await using RunningManager follower = await leader.AddAsync();
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         X509Certificate2 certificate = await leader.JoinWorkerAsync(key);
+        await follower.WaitUntilKnownAsync(certificate);
         NodeId id = CertificateIdentity.TryRead(certificate)!.NodeId;
         DispatcherClient agent = new(new DispatcherClientOptions
         {

@@ -268,6 +268,29 @@ internal sealed class RunningManager : IAsyncDisposable
         return CertificateOf(issued.CertificateChainDer[0].Span, key);
     }
 
+    /// <summary>
+    /// Waits until this follower has applied a node's join. Until then it refuses the node, and an agent that knows no
+    /// other manager gives up.
+    /// </summary>
+    public async Task WaitUntilKnownAsync(X509Certificate2 node)
+    {
+        using CancellationTokenSource timeout = new(TimeSpan.FromMinutes(1));
+        await using RpcChannel channel = Connect(node);
+        while (true)
+        {
+            try
+            {
+                await CallAsNodeAsync(channel);
+                return;
+            }
+            catch (RpcException e) when (
+                e.StatusCode is StatusCode.PermissionDenied or StatusCode.Unavailable && !timeout.IsCancellationRequested)
+            {
+                await Task.Delay(10);
+            }
+        }
+    }
+
     /// <summary>Asks to take part in the consensus, as a member that says who it is.</summary>
     public async Task<global::Cluster.Api.V1.StreamAnswer> AskAsPeerAsync(X509Certificate2 certificate)
     {

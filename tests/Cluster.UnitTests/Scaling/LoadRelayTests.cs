@@ -35,6 +35,7 @@ public sealed class LoadRelayTests
 
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         X509Certificate2 certificate = await leader.JoinWorkerAsync(key);
+        await follower.WaitUntilKnownAsync(certificate);
         DispatcherClient agent = new(new DispatcherClientOptions
         {
             NodeId = CertificateIdentity.TryRead(certificate)!.NodeId,

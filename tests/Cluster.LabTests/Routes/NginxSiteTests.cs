@@ -50,7 +50,13 @@ public sealed class NginxSiteTests(RouteLabFixture fixture, ITestOutputHelper ou
                 Assert.Equal("refused", await FetchAsync(lab, "m1", [url], ct));
             }
 
-            Assert.True(await IsSharedAsync("http://office.test/"));
+            // The proxy stores a response after sending it, so the next request may still miss.
+            await Eventually.HoldsAsync(
+                "a public response is shared",
+                Eventually.Patience,
+                async _ => await IsSharedAsync("http://office.test/") ? null : "each address got its own",
+                ct
+            );
             Assert.False(await IsSharedAsync("http://office.test/cdn"));
 
             (await lab.ClusterAsync(["stack", "rm", "office"], ct)).OrThrow();

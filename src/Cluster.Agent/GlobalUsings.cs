@@ -1,5 +1,6 @@
 // The model types, which nearly every file of this project uses.
 global using Cluster.Model;
+global using Cluster.Model.Health;
 global using Cluster.Model.Ids;
 global using Cluster.Model.Objects;
 global using Cluster.Model.Specs;

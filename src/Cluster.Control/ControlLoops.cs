@@ -4,6 +4,7 @@ using Cluster.Control.CertificateAuthority;
 using Cluster.Control.Csi;
 using Cluster.Control.Membership;
 using Cluster.Control.Orchestrator;
+using Cluster.Control.Releases;
 using Cluster.Control.Routes;
 using Cluster.Control.Scaling;
 using Cluster.Control.Scheduler;
@@ -56,6 +57,7 @@ public sealed class ControlLoops
             new(new ServiceOrchestrator(_caches), 0.5),
             new(new Updater(_caches), 0.6),
             new(new StuckTaskLoop(), 0.65),
+            new(new UnhealthyTaskLoop(), 0.67),
             new(new RestartSupervisor(_caches), 0.7),
             new(new RebalanceLoop(), 0.72),
             new(new ConstraintEnforcementLoop(), 0.75),

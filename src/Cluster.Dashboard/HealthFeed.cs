@@ -1,7 +1,8 @@
 using System.Threading.Channels;
+using Cluster.Api.Calls;
+using Cluster.Model.Health;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
-using Cluster.Model.Problems;
 using WatchEvent = Cluster.Api.V1.WatchEvent;
 
 namespace Cluster.Dashboard;
@@ -91,6 +92,7 @@ internal sealed class HealthFeed(EventStream events, TimeProvider time)
         new()
         {
             ["id"] = id.ToString(),
+            ["state"] = ObjectJson.Word(health.State),
             ["condition"] = ObjectJson.Word(health.Condition),
             ["wanted"] = health.Wanted,
             ["running"] = health.Running,
@@ -112,7 +114,7 @@ internal sealed class HealthFeed(EventStream events, TimeProvider time)
     {
         lock (_lock)
         {
-            Func<NodeId, NodeRecord?> findNode = id => _nodes.GetValueOrDefault(id);
+            ClusterNodes nodes = ClusterNodes.Of(_nodes);
             List<JsonNode> healths = [];
             tasksRead = 0;
             foreach (
@@ -120,12 +122,7 @@ internal sealed class HealthFeed(EventStream events, TimeProvider time)
             )
             {
                 Dictionary<TaskId, TaskRecord> tasks = _tasks.GetValueOrDefault(service.Id) ?? [];
-                IEnumerable<SlotHealth> slots = SlotHealth.Of(
-                    service,
-                    tasks.Values.OrderBy(static task => task.Slot),
-                    findNode
-                );
-                healths.Add(Of(service.Id, ServiceHealth.Of(service, slots, findNode)));
+                healths.Add(Of(service.Id, nodes.Judge(service, tasks.Values)));
                 tasksRead += tasks.Count;
             }
 

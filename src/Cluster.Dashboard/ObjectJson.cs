@@ -95,7 +95,7 @@ internal static class ObjectJson
         // A page of the last release needs these, if it stays open across an upgrade.
         json["ports"] = JsonText.Of(service.AllPorts().Select(PortSyntax.Format));
         json["constraints"] = JsonText.Of(service.Spec.Placement.Constraints);
-        json["hasHealthCheck"] = service.Spec.Container.HealthCheck is not null;
+        json["hasHealthCheck"] = service.Spec.Container is not { HealthCheck: null, Readiness: null };
         return json;
     }
 
@@ -202,7 +202,7 @@ internal static class ObjectJson
         ["state"] = PolicyNames.Of(update.State).Replace('_', ' '),
         ["isGoingOn"] = update.IsGoingOn,
         ["isPaused"] = update.IsPaused,
-        ["hasFailed"] = update.IsPaused && update.Message != UpdateStatus.PausedOnRequest,
+        ["hasFailed"] = update.IsPaused && !update.IsPausedOnRequest,
         ["trial"] = update.Trial is not { } trial ? null : new JsonObject
         {
             ["isCanary"] = trial.Strategy == Model.States.UpdateStrategy.Canary,

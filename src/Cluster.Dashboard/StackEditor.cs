@@ -57,10 +57,7 @@ internal static class StackEditor
             answer["name"] = stack.Name;
             warnings.AddRange(file.Builds.Where(static build => build.IsNamed).Select(static build =>
                 Unplaced($"the editor does not build images: service {build.Service} uses the existing image {build.Image}")));
-            IReadOnlyList<string> splits = await VolumeSplitCheck.WarningsAsync(daemon, stack.Services, ct);
-            warnings.AddRange(splits.Select(Unplaced));
-            answer["splits"] = JsonText.Of(splits);
-            errors.AddRange((await FindRefusalsAsync(daemon, file, ct)).Select(Unplaced));
+            errors.AddRange(FindRefusals(file).Select(Unplaced));
             try
             {
                 if (errors.Count == 0) answer["changes"] = await SendAsync(stack);
@@ -91,11 +88,12 @@ internal static class StackEditor
                 Spec = (spec with { Services = [.. spec.Services.Select(service => service.WithImages(all))] })
                     .ToProto(),
                 Prune = IsSet(given, "prune"),
+                TakeSnapshot = IsSet(given, "snapshot"),
                 DryRun = isTrial,
             };
-            DeployStackResponse response = await daemon.ChangeAsync(
-                id => daemon.Control.DeployStackAsync(new(request) { RequestId = id }, daemon.Soon(ct)), ct);
-            warnings.AddRange(response.Warnings.Select(Unplaced));
+            DeployStackResponse response = await daemon.DeployAsync(request, ct);
+            warnings.AddRange(response.Warnings.Concat(response.Notes).Select(Unplaced));
+            answer["risks"] = JsonText.Of(response.Warnings);
             return DifferenceJson.Of(ChangesOf(response), response.Before?.ToModel(), response.After?.ToModel());
         }
     }
@@ -140,8 +138,7 @@ internal static class StackEditor
     }
 
     /// <summary>Finds what only the command line can deploy.</summary>
-    private static async Task<List<string>> FindRefusalsAsync(
-        ClusterConnection daemon, ComposeResult file, CancellationToken ct)
+    private static List<string> FindRefusals(ComposeResult file)
     {
         const string Advice = "'cluster stack deploy'";
         List<string> refusals = [.. file.Builds.Where(static build => !build.IsNamed).Select(static build =>
@@ -152,11 +149,6 @@ internal static class StackEditor
                 .Where(static mount => mount.Source.StartsWith(Root, StringComparison.Ordinal))
                 .Select(mount => $"service {service.Name} mounts a relative path at {mount.Target}: "
                     + "use a volume, a config, or an absolute path on the nodes"));
-            if (TraefikService.IsTraefik(service)
-                && (await daemon.CallAsync(() => daemon.Routes.ListRoutesAsync(new(), daemon.Soon(ct))))
-                    .Config.TraefikLabels)
-                refusals.Add(
-                    $"built-in HTTP routing replaces service {service.Name}: {Advice} checks that this is safe");
         }
 
         return refusals;

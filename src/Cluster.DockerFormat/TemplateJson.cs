@@ -62,6 +62,7 @@ public static class TemplateJson
         Secrets(json, container.Secrets, SecretKind.Secret);
         Secrets(json, container.Secrets, SecretKind.Config);
         if (container.HealthCheck is { } check) json["Healthcheck"] = HealthCheckOf(check);
+        if (container.Readiness is { } readiness) json["Readiness"] = HealthCheckOf(readiness);
         foreach (AddedField added in container.AddedFields()) json[added.Name] = added.Value;
         return json;
     }

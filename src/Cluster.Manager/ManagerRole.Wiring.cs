@@ -123,12 +123,16 @@ public sealed partial class ManagerRole
         {
             ReadLatestAsync = _control.ReadForUserAsync,
         };
+        _operations = new(
+            _control, new(nodeExec, volumeData, _control.Committed), volumeData, ids, options.TimeProvider,
+            options.Loggers.CreateLogger<StackOperations.StackOperationRunner>());
         ControlService control = new(
             _control, _raft, authorizer, issuer, problems,
             new ImageResolver(options.FindImageAsync, new ImagePlatformFinder(options.FindPlatformsAsync), options.TimeProvider, _newestImages),
             options.CheckRegistryAsync, options.NodeId, options.AdvertiseAddress, ids, _serviceCounts, options.TimeProvider)
         {
             Reports = _reports, VolumeReports = volumeData.Reports, RegistryLookup = registries, UseLogins = options.UseLogins,
+            Operations = _operations,
         };
         NodeLogs nodeLogs = new(broker, _control.Committed, _channels, options.NodeId);
         ExecService exec = new(nodeExec, _control.Committed, authorizer, audit, options.Loggers.CreateLogger<ExecService>());
@@ -183,7 +187,7 @@ public sealed partial class ManagerRole
                 Alerting.BindService(new AlertingService(_control, _alerts, authorizer, ids)),
                 Logins.BindService(new Login.LoginsService(new(_control, issuer, options.TimeProvider), authorizer, audit)),
                 CsiVolumes.BindService(new CsiVolumesService(_control, authorizer, ids)),
-                V1.Clones.BindService(new Clones.ClonesService(_control, authorizer, ids)),
+                V1.Clones.BindService(new Clones.ClonesService(_control, authorizer, _operations, ids)),
                 GitStacks.BindService(new GitStacksService(_control, _git, authorizer, ids)),
                 V1.Identities.BindService(new IdentitiesService(_control, authorizer, identityWriter, options.TimeProvider)),
                 V1.Audit.BindService(new AuditService(_control, auditWriter, options.TimeProvider)),

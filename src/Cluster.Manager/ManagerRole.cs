@@ -42,6 +42,7 @@ public sealed partial class ManagerRole : IAsyncDisposable
     private readonly Alerts.AlertRunner _alerts;
     private readonly CsiCallRunner _csi;
     private readonly Clones.CloneVolumeRemover _clones;
+    private readonly StackOperations.StackOperationRunner _operations;
     private readonly GitSyncRunner _git;
     private readonly GitWebhooks _webhooks;
     private readonly Login.DashboardRouteService _dashboardRoute;
@@ -185,6 +186,7 @@ public sealed partial class ManagerRole : IAsyncDisposable
             Task.Run(() => _membership.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => _alerts.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => _clones.RunAsync(together.Token), CancellationToken.None),
+            Task.Run(() => _operations.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => _csi.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => _git.RunAsync(together.Token), CancellationToken.None),
             Task.Run(() => _images.RunAsync(together.Token), CancellationToken.None),

@@ -26,6 +26,11 @@ public enum ErrorKind
 /// <summary>An expected error. Its message says what was rejected, why, and what to do.</summary>
 public sealed record ClusterError(ErrorKind Kind, string Message)
 {
+    /// <summary>One of <see cref="ErrorReasons"/>, or empty if the kind says all that a program needs.</summary>
+    public string Reason { get; private init; } = "";
+
+    public ClusterError With(string reason) => this with { Reason = reason };
+
     public static ClusterError Invalid(string message) => new(ErrorKind.Invalid, message);
 
     public static ClusterError NotFound(string message) => new(ErrorKind.NotFound, message);

@@ -34,7 +34,7 @@ public static class FeatureLevels
     /// <summary>Refuses something that needs a higher level than the cluster has.</summary>
     /// <param name="what">The start of the sentence, such as "tasks cannot be moved".</param>
     public static ClusterError TooLow(string what) => ClusterError.FailedPrecondition(
-        $"{what} until all managers run this version: 'cluster node ls' shows their versions");
+        $"{what} until all managers run this version: 'cluster node ls' shows their versions").With(ErrorReasons.UpgradeNeeded);
 
     /// <summary>The highest level that this build can read.</summary>
     public static int Supported { get; } = typeof(FeatureLevels).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()

@@ -1,4 +1,5 @@
 // Namespaces that nearly every file of this project uses.
+global using Cluster.Model.Health;
 global using Cluster.Model.Ids;
 global using Cluster.Model.Objects;
 global using Cluster.Model.Specs;

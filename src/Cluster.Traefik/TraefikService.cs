@@ -69,6 +69,21 @@ public static class TraefikService
         };
     }
 
+    /// <summary>Routes answer on all addresses, so they cannot take the place of a Traefik on 127.0.0.1.</summary>
+    public static bool IsReplaceable(ServiceSpec service) =>
+        IsTraefik(service) && !service.Ports.Where(IsWebPort).All(static port => port.IsLoopbackOnly);
+
+    /// <summary>Stops the named services, and drops the dependencies on them.</summary>
+    public static StackSpec WithStopped(StackSpec stack, HashSet<string> idle)
+    {
+        return stack with
+        {
+            Services = [.. stack.Services.Select(service => idle.Contains(service.Name)
+                ? Stop(service)
+                : service with { DependsOn = [.. service.DependsOn.Where(other => !idle.Contains(other.Service))] })],
+        };
+    }
+
     /// <summary>Returns the TCP ports that other machines reach, or reached before the service was stopped.</summary>
     internal static List<(int Published, int Target)> PublicPortsOf(ServiceSpec service)
     {

@@ -18,6 +18,7 @@ public static class NodeDescriber
         Resources = new Resources(
             Environment.ProcessorCount * 1_000_000_000L, File.Exists(MemoryInfo) ? TotalMemoryBytes(File.ReadAllText(MemoryInfo)) : 0),
         EngineVersion = engineVersion,
+        FeatureLevel = FeatureLevels.Supported,
         EngineLabels = engineLabels,
     };
 

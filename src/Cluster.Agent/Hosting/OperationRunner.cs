@@ -75,7 +75,7 @@ internal sealed partial class OperationRunner(AgentHostOptions options, Func<Age
         catch (RuntimeException e)
         {
             LogFailed(options.Logger, start.Operation.GetType().Name, start.TaskId, e.IsTemporary, e.Message);
-            outcome = new OperationOutcome.Failed(e.Message, e.IsTemporary);
+            outcome = new OperationOutcome.Failed(e.Message, e.IsTemporary, e.TaskCause);
         }
         catch (Exception e) // the edge: a mistake in a runtime must not end the agent
         {
@@ -112,6 +112,8 @@ internal sealed partial class OperationRunner(AgentHostOptions options, Func<Age
                     await (wait.OneOffStop is { } orphaned ? OneOffs.WaitAsync(taskId, orphaned, ct) : options.Runtime.WaitAsync(taskId, ct));
                 await options.Networks.FlushAsync(taskId, ct); // before anybody hears of the end: the ways to the task are closed then
                 return new OperationOutcome.Exited(exit);
+            case TaskOperation.Check { Plan: { Target: { } target } probe }:
+                return new OperationOutcome.Checked(await new NetworkCheckRunner(options, taskId, probe).RunAsync(target, ct));
             case TaskOperation.Check check:
                 return new OperationOutcome.Checked(await options.Runtime.CheckHealthAsync(taskId, check.Plan, ct));
             case TaskOperation.FindOpen find:

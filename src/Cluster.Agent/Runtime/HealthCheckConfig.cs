@@ -15,11 +15,21 @@ public sealed record HealthCheckConfig
 
     private const string None = "NONE", Program = "CMD", Shell = "CMD-SHELL";
     private static readonly string[] DefaultShell = ["/bin/sh", "-c"];
+    private static readonly HealthCheck ReadinessDefaults = new() { Interval = TimeSpan.FromSeconds(5), Timeout = TimeSpan.FromSeconds(5) };
 
     /// <summary>The program and its arguments, run in the container.</summary>
     public required ValueList<string> Command { get; init; }
 
-    public bool IsOfPorts => Command.IsEmpty;
+    /// <summary>What the agent connects to instead of running a command.</summary>
+    public NetworkCheck? Target { get; init; }
+
+    /// <summary>Whether the container of a <see cref="Target"/> uses the node's network.</summary>
+    public bool IsOnHost { get; init; }
+
+    /// <summary>Names the check in messages, and its process in the container.</summary>
+    public string Kind { get; init; } = "health";
+
+    public bool IsOfPorts => Command.IsEmpty && Target is null;
 
     public TimeSpan Interval { get; init; } = HealthCheck.DefaultInterval;
 
@@ -36,11 +46,28 @@ public sealed record HealthCheckConfig
     /// from the image, or else from Docker's default.
     /// </summary>
     /// <param name="shell">The image's shell. Empty means <c>/bin/sh -c</c>.</param>
-    /// <returns>Null if there is no health check.</returns>
+    /// <returns>Null if there is no health check that is a command.</returns>
     /// <exception cref="RuntimeException">The test has none of the known forms.</exception>
     public static HealthCheckConfig? Of(HealthCheck? service, HealthCheck? image, IReadOnlyList<string> shell)
     {
+        if (NetworkCheck.IsOne(service)) return null;
         if (CommandOf(service is { Test.IsEmpty: false } ? service.Test : image?.Test ?? [], shell) is not { } command) return null;
+        return Merge(command, service, image);
+    }
+
+    /// <summary>Returns the health check if the agent makes it itself. It takes no settings from the image.</summary>
+    public static HealthCheckConfig? OfNetworkCheck(TaskTemplate? template) =>
+        template?.Container.HealthCheck is { } check && NetworkCheck.IsOne(check) ? OfTemplate(template, check, defaults: null) : null;
+
+    public static HealthCheckConfig? OfReadiness(TaskTemplate? template) =>
+        template?.Container.Readiness is { } check ? OfTemplate(template, check, ReadinessDefaults) with { Kind = "readiness" } : null;
+
+    private static HealthCheckConfig OfTemplate(TaskTemplate template, HealthCheck check, HealthCheck? defaults) => NetworkCheck.IsOne(check)
+        ? Merge([], check, defaults) with { Target = NetworkCheck.Parse(check.Test).Value, IsOnHost = template.Network == NetworkMode.Host }
+        : Merge(CommandOf(check.Test, DefaultShell) ?? [], check, defaults);
+
+    private static HealthCheckConfig Merge(ValueList<string> command, HealthCheck? service, HealthCheck? image)
+    {
         return new HealthCheckConfig
         {
             Command = command,

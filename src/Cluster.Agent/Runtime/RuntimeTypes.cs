@@ -61,6 +61,9 @@ public sealed class RuntimeException(string message, bool IsTemporary, Exception
 {
     public bool IsTemporary { get; } = IsTemporary;
 
+    /// <summary>The cause in the status of a task that is rejected for this error.</summary>
+    public TaskCause TaskCause { get; init; } = TaskCause.Other;
+
     /// <summary>The named object does not exist.</summary>
     public bool IsMissing { get; init; }
 }

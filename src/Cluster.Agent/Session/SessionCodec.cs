@@ -74,7 +74,8 @@ internal static class SessionCodec
         welcome.Managers.ToValueList(),
         welcome.Role == Api.V1.NodeRole.Unspecified
             ? null
-            : IdentityOf(welcome.Role, welcome.RootsDigest, welcome.HasRaftMemberId ? welcome.RaftMemberId : null, welcome.Incarnation));
+            : IdentityOf(welcome.Role, welcome.RootsDigest, welcome.HasRaftMemberId ? welcome.RaftMemberId : null, welcome.Incarnation),
+        welcome.FeatureLevel);
 
     private static DesiredIdentity IdentityOf(Api.V1.NodeRole role, ByteString rootsDigest, ulong? member, ulong incarnation) =>
         new(role.ToModel("role")) { RootsDigest = rootsDigest.ToModel(), RaftMemberId = member, Incarnation = incarnation };

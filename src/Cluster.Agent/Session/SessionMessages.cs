@@ -13,7 +13,8 @@ public sealed record SessionHello(NodeDescription Description, ulong Incarnation
 /// without any message.</param>
 /// <param name="Identity">The node's desired identity. Null if the manager sent none.</param>
 public sealed record SessionWelcome(
-    string SessionId, TimeSpan HeartbeatPeriod, ulong Incarnation, ValueList<string> Managers, DesiredIdentity? Identity = null);
+    string SessionId, TimeSpan HeartbeatPeriod, ulong Incarnation, ValueList<string> Managers, DesiredIdentity? Identity = null,
+    int FeatureLevel = 0);
 
 /// <summary>A message from the agent to the manager within a session.</summary>
 public abstract record AgentMessage

@@ -168,8 +168,8 @@ internal sealed class LocalTaskContainers(LocalEvents events)
         LocalHealthState? health = status switch
         {
             { IsUnhealthy: true } => LocalHealthState.Unhealthy,
-            { Message: TaskStatus.Healthy } => LocalHealthState.Healthy,
-            { Message: TaskStatus.AwaitingHealth } => LocalHealthState.Starting,
+            { Cause: TaskCause.Healthy } => LocalHealthState.Healthy,
+            { Cause: TaskCause.AwaitingHealth or TaskCause.NotReady } => LocalHealthState.Starting,
             _ => task.Status.Health?.State,
         };
         return task with
@@ -180,7 +180,7 @@ internal sealed class LocalTaskContainers(LocalEvents events)
                 StartedAt = runs && task.Status.StartedAt.IsNone ? status.Since : task.Status.StartedAt,
                 FinishedAt = hasEnded ? status.Since : default,
                 ExitCode = status.ExitCode ?? 0,
-                WasOutOfMemory = status.Error.Contains(TaskStatus.OutOfMemory, StringComparison.Ordinal),
+                WasOutOfMemory = status.Cause == TaskCause.OutOfMemory,
                 Error = status.Error,
                 Pid = status.Pid,
                 Health = health is { } state ? LocalHealth.Unknown with { State = state } : null,

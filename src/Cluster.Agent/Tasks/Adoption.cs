@@ -20,9 +20,7 @@ internal static class Adoption
                 task.MayRun = true;
                 task.HealthPlan = found.Health;
                 if (task.IsTerminal || task.Verdict is not null) break;
-                bool isHealthy = found.Health is null || task.Status.State == TaskState.Running;
-                store.Enter(
-                    task, isHealthy ? TaskState.Running : TaskState.Starting, isHealthy ? "running" : TaskStatus.AwaitingHealth, now, pid: found.Pid);
+                AdoptRunning(task, found.Pid, store, now);
                 break;
             case RuntimeTaskState.Created:
                 task.Presence = ContainerPresence.Prepared;
@@ -37,6 +35,16 @@ internal static class Adoption
                 AdoptWithoutContainer(task, hasLeftovers: found is not null, isCleared, store, now);
                 break;
         }
+    }
+
+    private static void AdoptRunning(StoredTask task, int pid, TaskStore store, ClusterTime now)
+    {
+        TaskStatus known = task.Status;
+        bool hasChecks = task.HealthPlan is not null || task.ReadinessPlan is not null;
+        if (known.Cause is TaskCause.NotReady or TaskCause.AwaitingRestart or TaskCause.Healthy)
+            store.Enter(task, known.State, known.Message, now, known.Error, pid: pid, cause: known.Cause);
+        else if (!hasChecks || known.State == TaskState.Running) store.Enter(task, TaskState.Running, "running", now, pid: pid);
+        else store.Enter(task, TaskState.Starting, TaskStatus.AwaitingHealth, now, pid: pid, cause: TaskCause.AwaitingHealth);
     }
 
     private static void AdoptWithoutContainer(StoredTask task, bool hasLeftovers, bool isCleared, TaskStore store, ClusterTime now)

@@ -118,6 +118,7 @@ public sealed class AgentCore
             case AgentEvent.SessionOpened opened:
                 if (_session.IsOpen) EndSession();
                 if (_session.Open(opened.Session, opened.Welcome, now)) _reporter.SessionOpened();
+                _machine.LeaderOrdersRestarts = opened.Welcome.FeatureLevel >= FeatureLevels.Fourth;
                 break;
             case AgentEvent.SessionClosed closed when closed.Session == _session.Current:
                 EndSession();

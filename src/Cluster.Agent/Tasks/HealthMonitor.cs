@@ -26,7 +26,17 @@ internal sealed class HealthMonitor(HealthCheckConfig plan, ClusterTime startedA
     /// <summary>The number of consecutive counted failures.</summary>
     public int Failures { get; private set; }
 
-    public static string? VerdictOf(TaskStatus status) => status.IsUnhealthy ? status.Error : null;
+    /// <summary>When the next check begins. Null while one runs.</summary>
+    public ClusterTime? DueAt { get; set; }
+
+    /// <summary>Whether a check has ever succeeded.</summary>
+    public bool HasPassed { get; set; }
+
+    /// <summary>The task's error while the check counts as failing; otherwise null.</summary>
+    public string? Error { get; set; }
+
+    /// <summary>Since when it has an <see cref="Error"/>, as far as this run of the agent knows.</summary>
+    public ClusterTime FailingSince { get; set; }
 
     public ClusterTime NextAt(bool isStarting, ClusterTime now)
     {
@@ -55,8 +65,8 @@ internal sealed class HealthMonitor(HealthCheckConfig plan, ClusterTime startedA
     /// <summary>Returns the user-facing message for a failed check.</summary>
     public string Explain(HealthResult result)
     {
-        string late = result.ExitCode is null ? $"the health check timed out after {GoDuration.Format(Plan.Timeout)}" : "";
-        if (result.Output.Length == 0) return late.Length > 0 ? late : $"the health check failed with exit code {result.ExitCode}";
+        string late = result.ExitCode is null ? $"the {Plan.Kind} check timed out after {GoDuration.Format(Plan.Timeout)}" : "";
+        if (result.Output.Length == 0) return late.Length > 0 ? late : $"the {Plan.Kind} check failed with exit code {result.ExitCode}";
         return late.Length > 0 ? $"{late}: {result.Output}" : result.Output;
     }
 

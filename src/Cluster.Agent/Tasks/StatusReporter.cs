@@ -27,6 +27,8 @@ internal sealed class StatusReporter
     /// <summary>The managers have acknowledged every status.</summary>
     public bool IsEmpty => _waiting.Count == 0 && _inFlight.Count == 0;
 
+    public bool IsPending(TaskId taskId) => _waiting.Contains(taskId) || _inFlight.Any(batch => batch.TaskIds.Contains(taskId));
+
     public void Add(TaskId taskId) => _waiting.Add(taskId);
 
     public void Forget(TaskId taskId) => _waiting.Remove(taskId);

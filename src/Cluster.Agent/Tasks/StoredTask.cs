@@ -58,10 +58,22 @@ internal sealed class StoredTask(TaskId id, TaskAssignment? assignment, TaskStat
     public RunningOperation? Operation { get; set; }
 
     /// <summary>The container's health check. Null if there is none, or it is not known yet.</summary>
-    public HealthCheckConfig? HealthPlan { get; set; }
+    public HealthCheckConfig? HealthPlan
+    {
+        // The runtime knows the checks that are commands, because they may come from the image.
+        get => field ?? HealthCheckConfig.OfNetworkCheck(Assignment?.Template);
+        set;
+    }
+
+    public HealthCheckConfig? ReadinessPlan => HealthCheckConfig.OfReadiness(Assignment?.Template);
 
     /// <summary>Set while the container runs and its health is checked.</summary>
     public HealthMonitor? Health { get; set; }
+
+    /// <summary>Set while the container runs and its readiness is checked.</summary>
+    public HealthMonitor? Readiness { get; set; }
+
+    public IEnumerable<HealthMonitor> Checks => new[] { Health, Readiness }.OfType<HealthMonitor>();
 
     /// <summary>Set while the task's connections are drained before it is stopped.</summary>
     public ConnectionDrain? Drain { get; set; }
@@ -70,10 +82,10 @@ internal sealed class StoredTask(TaskId id, TaskAssignment? assignment, TaskStat
     public SecretWatch Secrets { get; } = new();
 
     /// <summary>
-    /// The reason why the container was found unhealthy, which becomes the task's error. It is written to the status
+    /// Why the agent stops the container. That of an unhealthy one is written to the status
     /// before the container is stopped, so that it survives a restart of the agent.
     /// </summary>
-    public string? Verdict { get; set; } = HealthMonitor.VerdictOf(status);
+    public StopVerdict? Verdict { get; set; } = StopVerdict.Of(status);
 
     /// <summary>The names of the task's local volumes. Null until <see cref="VolumeController"/> needs them.</summary>
     public string[]? VolumeNames { get; set; }

@@ -4,30 +4,74 @@ using TaskStatus = Cluster.Model.Objects.TaskStatus;
 namespace Cluster.Agent.Tasks;
 
 /// <summary>
-/// Runs the health checks of running containers, concurrently with the operation that waits for their exit. Between two
+/// Runs the health and readiness checks of containers, beside the operation that waits for their exit. Between two
 /// checks only a timer is pending.
 /// </summary>
 internal sealed partial class TaskController
 {
+    private const string NotReady = "not ready";
+
+    /// <summary>An unhealthy task stops waiting for its turn if no leader has heard of it for this long.</summary>
+    private static readonly TimeSpan LeaderTimeout = TimeSpan.FromSeconds(30);
+
     private readonly TaskTimers _checks = new();
 
-    private void WatchHealth(StoredTask task, ClusterTime startedAt, ClusterTime now)
+    /// <summary>Whether the managers of the last session decide when an unhealthy task is restarted.</summary>
+    public bool LeaderOrdersRestarts { get; set; }
+
+    private void EnterStarted(StoredTask task, int pid, ClusterTime now)
     {
-        if (task.HealthPlan is not { } plan || task.Health is not null || task.IsEnding) return;
-        task.Health = new HealthMonitor(plan, startedAt);
-        PlanCheck(task, now);
+        if (task.HealthPlan is { IsOfPorts: true }) Await(TaskStatus.Opening, TaskCause.AwaitingPort);
+        else if (task.HealthPlan is not null) Await(TaskStatus.AwaitingHealth, TaskCause.AwaitingHealth);
+        else if (task.ReadinessPlan is not null) Await(NotReady, TaskCause.NotReady);
+        else EnterRunning(task, pid, now);
+
+        void Await(string message, TaskCause cause) => store.Enter(task, TaskState.Starting, message, now, pid: pid, cause: cause);
     }
 
-    private void PlanCheck(StoredTask task, ClusterTime now) => _checks.Set(task.Id, task.Health!.NextAt(IsStarting(task), now));
+    /// <summary>After a restart of the agent, the checks continue from the task's stored status.</summary>
+    private void WatchHealth(StoredTask task, ClusterTime startedAt, ClusterTime now)
+    {
+        if (task.Checks.Any() || task.IsEnding) return;
+        TaskStatus status = task.Status;
+        bool hasRun = status.State == TaskState.Running;
+        if (task.HealthPlan is { } health) task.Health = Resume(health, hasRun || status.Cause == TaskCause.NotReady, TaskCause.AwaitingRestart);
+        if (task.ReadinessPlan is { } readiness) task.Readiness = Resume(readiness, status.IsReady, TaskCause.NotReady);
+        foreach (HealthMonitor check in task.Checks) PlanCheck(task, check, now);
+
+        HealthMonitor Resume(HealthCheckConfig plan, bool hasPassed, TaskCause failing) => new(plan, startedAt)
+        {
+            HasPassed = hasPassed,
+            Error = status.Cause == failing && status.Error.Length > 0 ? status.Error : null,
+            FailingSince = now,
+        };
+    }
+
+    private void PlanCheck(StoredTask task, HealthMonitor check, ClusterTime now)
+    {
+        check.DueAt = check.NextAt(!check.HasPassed, now);
+        SetCheckTimer(task);
+    }
+
+    private void SetCheckTimer(StoredTask task)
+    {
+        if (task.Checks.Min(static check => check.DueAt) is { } next) _checks.Set(task.Id, next);
+    }
 
     private void BeginChecks(ClusterTime now)
     {
         while (_checks.TryTakeDue(now, out TaskId taskId))
         {
-            if (store.Find(taskId) is not { Health: { } health } task) continue;
-            health.Begin(++_lastOperationId, now);
-            TaskOperation check = health.Plan.IsOfPorts ? new TaskOperation.FindOpen(PortsOf(task)) : new TaskOperation.Check(health.Plan);
-            step.Do(new AgentEffect.StartOperation(taskId, health.CheckId, check));
+            if (store.Find(taskId) is not { } task) continue;
+            foreach (HealthMonitor health in task.Checks.Where(check => check.DueAt <= now))
+            {
+                health.DueAt = null;
+                health.Begin(++_lastOperationId, now);
+                TaskOperation check = health.Plan.IsOfPorts ? new TaskOperation.FindOpen(PortsOf(task)) : new TaskOperation.Check(health.Plan);
+                step.Do(new AgentEffect.StartOperation(taskId, health.CheckId, check));
+            }
+
+            SetCheckTimer(task);
         }
     }
 
@@ -35,36 +79,94 @@ internal sealed partial class TaskController
     private void EndChecks(StoredTask task)
     {
         _checks.Clear(task.Id);
-        if (task.Health is { CheckId: > 0 } health) step.Do(new AgentEffect.CancelOperation(task.Id, health.CheckId));
+        foreach (HealthMonitor check in task.Checks.Where(static check => check.CheckId > 0))
+            step.Do(new AgentEffect.CancelOperation(task.Id, check.CheckId));
         task.Health = null;
+        task.Readiness = null;
     }
 
-    private void CheckEnded(StoredTask task, HealthMonitor health, OperationOutcome outcome, ClusterTime now)
+    private void CheckEnded(StoredTask task, HealthMonitor check, OperationOutcome outcome, ClusterTime now)
     {
-        if (health.Plan.IsOfPorts)
+        if (check.Plan.IsOfPorts)
         {
-            LookedForPorts(task, health, outcome, now);
+            LookedForPorts(task, check, outcome, now);
             return;
         }
 
-        if (outcome is OperationOutcome.Checked { Result: { } result })
-        {
-            if (health.End(result, IsStarting(task)))
-            {
-                task.Verdict = $"{TaskStatus.Unhealthy}: {health.Explain(result)}";
-                store.Enter(task, task.Status.State, TaskStatus.Unhealthy, now, task.Verdict, pid: task.Status.Pid);
-                Advance(task, now);
-                return;
-            }
+        if (outcome is not OperationOutcome.Checked { Result: { } result }) check.End(); // the node's trouble, not the container's
+        else if (check == task.Health) HealthChecked(task, check, result, now);
+        else ReadinessChecked(task, check, result, now);
+        if (task.Verdict is null) PlanCheck(task, check, now);
+        else Advance(task, now);
+    }
 
-            if (IsStarting(task)) SayHowItStarts(task, health, result, now);
-        }
-        else
+    private void HealthChecked(StoredTask task, HealthMonitor health, HealthResult result, ClusterTime now)
+    {
+        if (health.End(result, !health.HasPassed))
         {
-            health.End(); // the node's trouble, not the container's
+            if (health.Error is null) health.FailingSince = now;
+            health.Error ??= $"{TaskStatus.Unhealthy}: {health.Explain(result)}";
+            if (WaitsForItsTurn(task, health, now)) ReportChecks(task, now);
+            else Condemn(task, health.Error, now);
         }
+        else if (result.IsHealthy)
+        {
+            Passed(task, health, now);
+        }
+        else if (!health.HasPassed && (health.Failures > 0 || task.Status.Error.Length == 0))
+        {
+            // The explanation is not reported for every check, because the managers store each report.
+            store.Explain(task, TaskStatus.AwaitingHealth, health.Explain(result));
+        }
+    }
 
-        PlanCheck(task, now);
+    private void ReadinessChecked(StoredTask task, HealthMonitor readiness, HealthResult result, ClusterTime now)
+    {
+        bool isFailing = readiness.End(result, !readiness.HasPassed);
+        if (result.IsHealthy)
+        {
+            Passed(task, readiness, now);
+        }
+        else if (isFailing || !readiness.HasPassed)
+        {
+            // A start often fails with "connection refused" first, and later with the reason that matters.
+            bool isNews = readiness.Error is null || (task.Status.State == TaskState.Starting && int.IsPow2(readiness.Failures));
+            if (isNews) readiness.Error = $"{NotReady}: {readiness.Explain(result)}";
+            ReportChecks(task, now);
+        }
+    }
+
+    private void Passed(StoredTask task, HealthMonitor check, ClusterTime now)
+    {
+        if (check is { HasPassed: true, Error: null }) return;
+        check.HasPassed = true;
+        check.Error = null;
+        ReportChecks(task, now);
+    }
+
+    /// <summary>Combines the results of both checks in the task's status.</summary>
+    private void ReportChecks(StoredTask task, ClusterTime now)
+    {
+        TaskStatus status = task.Status;
+        if (task.Health is { HasPassed: false }) return;
+        if (task.Health?.Error is { } unhealthy)
+            store.Enter(task, status.State, TaskStatus.Unhealthy, now, unhealthy, pid: status.Pid, cause: TaskCause.AwaitingRestart);
+        else if (task.Readiness is { HasPassed: false } or { Error: not null })
+            store.Enter(task, status.State, NotReady, now, task.Readiness.Error ?? "", pid: status.Pid, cause: TaskCause.NotReady);
+        else store.Enter(task, TaskState.Running, TaskStatus.Healthy, now, pid: status.Pid, cause: TaskCause.Healthy);
+    }
+
+    /// <summary>Only the leader sees whether the other replicas fail too. A task that was never ready has nothing to lose.</summary>
+    private bool WaitsForItsTurn(StoredTask task, HealthMonitor health, ClusterTime now)
+    {
+        if (!LeaderOrdersRestarts || task is not { Status.State: TaskState.Running, Assignment.RestartsIfUnhealthy: false }) return false;
+        return store.IsReported(task) || now - health.FailingSince < LeaderTimeout;
+    }
+
+    private void Condemn(StoredTask task, string error, ClusterTime now)
+    {
+        task.Verdict = StopVerdict.Unhealthy(error);
+        store.Enter(task, task.Status.State, TaskStatus.Unhealthy, now, error, pid: task.Status.Pid, cause: TaskCause.Unhealthy);
     }
 
     private void LookedForPorts(StoredTask task, HealthMonitor health, OperationOutcome outcome, ClusterTime now)
@@ -73,7 +175,7 @@ internal sealed partial class TaskController
         bool isOpen = outcome is OperationOutcome.Checked { Result.IsHealthy: true };
         if (!isOpen && health.IsInStartPeriod(now))
         {
-            PlanCheck(task, now);
+            PlanCheck(task, health, now);
             return;
         }
 
@@ -86,13 +188,4 @@ internal sealed partial class TaskController
 
     private void EnterRunning(StoredTask task, int pid, ClusterTime now, string error = "") =>
         store.Enter(task, TaskState.Running, "started", now, error, pid: pid);
-
-    private void SayHowItStarts(StoredTask task, HealthMonitor health, HealthResult result, ClusterTime now)
-    {
-        // The explanation is not reported for every check, because the managers store each report.
-        if (result.IsHealthy) store.Enter(task, TaskState.Running, TaskStatus.Healthy, now, pid: task.Status.Pid);
-        else if (health.Failures > 0 || task.Status.Error.Length == 0) store.Explain(task, TaskStatus.AwaitingHealth, health.Explain(result));
-    }
-
-    private static bool IsStarting(StoredTask task) => task.Status.State < TaskState.Running;
 }

@@ -9,7 +9,7 @@ internal sealed partial class TaskController
     /// <summary>Ignores the outcome of any operation other than the task's current one.</summary>
     public void OperationEnded(StoredTask task, long operationId, OperationOutcome outcome, ClusterTime now)
     {
-        if (task.Health is { CheckId: > 0 } health && health.CheckId == operationId)
+        if (task.Checks.FirstOrDefault(check => check.CheckId == operationId) is { } health)
         {
             CheckEnded(task, health, outcome, now);
             return;
@@ -116,7 +116,7 @@ internal sealed partial class TaskController
                 task.HealthPlan = prepared.Health;
                 break;
             case OperationOutcome.Failed { IsTemporary: false } failed when !task.IsEnding:
-                End(task, TaskState.Rejected, "rejected", failed.Error, now);
+                End(task, TaskState.Rejected, "rejected", failed.Error, now, failed.Cause);
                 break;
             case OperationOutcome.Failed failed when !task.IsEnding:
                 RetryLater(task, "preparing", failed.Error, now);
@@ -131,9 +131,8 @@ internal sealed partial class TaskController
             case OperationOutcome.Started started:
                 task.Presence = ContainerPresence.Started;
                 if (task.IsTerminal) break;
-                if (!started.IsOpen) task.HealthPlan ??= HealthCheckConfig.OfPorts;
-                if (task.HealthPlan is not { } plan) EnterRunning(task, started.Pid, now);
-                else store.Enter(task, TaskState.Starting, plan.IsOfPorts ? TaskStatus.Opening : TaskStatus.AwaitingHealth, now, pid: started.Pid);
+                if (!started.IsOpen && task.ReadinessPlan is null) task.HealthPlan ??= HealthCheckConfig.OfPorts;
+                EnterStarted(task, started.Pid, now);
                 WatchHealth(task, now, now);
                 break;
             case OperationOutcome.Failed { IsTemporary: false } failed when !task.IsEnding:
@@ -171,18 +170,26 @@ internal sealed partial class TaskController
     {
         if (task.IsTerminal) return;
         if (task.Verdict is { } verdict)
-            store.Enter(task, TaskState.Failed, MessageOf(verdict), now, verdict, exit.ExitCode);
+            store.Enter(task, TaskState.Failed, verdict.Message, now, verdict.Error, exit.ExitCode, cause: verdict.Cause);
         else if (task.IsStopped) store.Enter(task, TaskState.Shutdown, "shut down", now, exitCode: exit.ExitCode);
         else if (exit.ExitCode == 0) store.Enter(task, TaskState.Complete, "finished", now, exitCode: 0);
-        else store.Enter(task, TaskState.Failed, "failed", now, ErrorOf(exit), exit.ExitCode);
+        else store.Enter(task, TaskState.Failed, "failed", now, ErrorOf(exit), exit.ExitCode, cause: CauseOf(exit));
     }
 
-    private static string ErrorOf(ContainerExit exit) => $"task: non-zero exit ({exit.ExitCode})" + exit switch
+    private static TaskCause CauseOf(ContainerExit exit) => exit switch
     {
-        { OutOfMemory: false } => "",
-        { ExitCode: not 137 } => $": {TaskStatus.EarlierOutOfMemory}", // 137 is SIGKILL
-        { WasNodeFull: true } => $": {TaskStatus.NodeOutOfMemory}",
-        _ => $": {TaskStatus.OutOfMemory}",
+        { OutOfMemory: false } => TaskCause.Other,
+        { ExitCode: not 137 } => TaskCause.EarlierOutOfMemory, // 137 is SIGKILL
+        { WasNodeFull: true } => TaskCause.NodeOutOfMemory,
+        _ => TaskCause.OutOfMemory,
+    };
+
+    private static string ErrorOf(ContainerExit exit) => $"task: non-zero exit ({exit.ExitCode})" + CauseOf(exit) switch
+    {
+        TaskCause.EarlierOutOfMemory => $": {TaskStatus.EarlierOutOfMemory}",
+        TaskCause.NodeOutOfMemory => $": {TaskStatus.NodeOutOfMemory}",
+        TaskCause.OutOfMemory => $": {TaskStatus.OutOfMemory}",
+        _ => "",
     };
 
     private void Stopped(StoredTask task, OperationOutcome outcome, ClusterTime now)

@@ -10,9 +10,6 @@ namespace Cluster.Agent.Tasks;
 /// </summary>
 internal sealed partial class TaskController
 {
-    private const string LeaseEnded = "stopped to protect its volume";
-    private const string MachineStopped = "stopped because the machine shut down";
-
     /// <summary>How often a task that lacks its data looks for it again.</summary>
     private static readonly TimeSpan DataPollPeriod = TimeSpan.FromSeconds(2);
 
@@ -30,12 +27,12 @@ internal sealed partial class TaskController
         {
             if (task is { MayRun: true, IsEnding: false } && Volumes.FindExpired(task, now) is { } volume)
             {
-                task.Verdict = $"{LeaseEnded}: no majority of the managers has responded, and {volume} may fail over";
+                task.Verdict = StopVerdict.Fenced(volume);
                 Advance(task, now);
             }
             else if (task is { MayRun: true, IsEnding: false } && Volumes.MustStopForFinalSync(task))
             {
-                task.Verdict = MachineStopped;
+                task.Verdict = StopVerdict.NodeShutdown;
                 Advance(task, now);
             }
             else if (_waitingForVolumes.Remove(task.Id))
@@ -88,11 +85,5 @@ internal sealed partial class TaskController
     /// earlier report would use up a restart attempt. A move that has asked for the stop does wait for the report.
     /// </summary>
     public static bool IsReportDeferred(StoredTask task) =>
-        task is { Verdict: MachineStopped, Assignment.DesiredState: < TaskState.Shutdown };
-
-    private static string MessageOf(string verdict)
-    {
-        if (verdict == MachineStopped) return "stopped";
-        return verdict.StartsWith(LeaseEnded, StringComparison.Ordinal) ? LeaseEnded : TaskStatus.Unhealthy;
-    }
+        task is { Verdict.Cause: TaskCause.NodeShutdown, Assignment.DesiredState: < TaskState.Shutdown };
 }

@@ -63,6 +63,8 @@ internal sealed partial class TaskController(AgentCoreOptions options, SecretSto
     public void Advance(StoredTask task, ClusterTime now)
     {
         if (!IsAdopted) return;
+        if (task is { Status.Cause: TaskCause.AwaitingRestart, Assignment.RestartsIfUnhealthy: true, IsEnding: false })
+            Condemn(task, task.Status.Error, now);
         if (!task.IsEnding && (task.IsTerminal || !task.IsWantedToRun)) BeginEnding(task, now);
         if (task.IsTerminal) EndDraining(task);
         if (task.Operation is { } operation)
@@ -219,14 +221,14 @@ internal sealed partial class TaskController(AgentCoreOptions options, SecretSto
     private void EnterShutdown(StoredTask task, ClusterTime now)
     {
         if (task.IsTerminal) return;
-        if (task.Verdict is { } verdict) store.Enter(task, TaskState.Failed, MessageOf(verdict), now, verdict);
+        if (task.Verdict is { } verdict) store.Enter(task, TaskState.Failed, verdict.Message, now, verdict.Error, cause: verdict.Cause);
         else store.Enter(task, TaskState.Shutdown, "shut down", now);
     }
 
     /// <summary>Puts the task in a terminal state; its remains are then removed.</summary>
-    private void End(StoredTask task, TaskState state, string message, string error, ClusterTime now, int? exitCode = null)
+    private void End(StoredTask task, TaskState state, string message, string error, ClusterTime now, TaskCause cause = TaskCause.Other)
     {
-        if (!task.IsTerminal) store.Enter(task, state, message, now, error, exitCode);
+        if (!task.IsTerminal) store.Enter(task, state, message, now, error, cause: cause);
         Advance(task, now);
     }
 

@@ -5,7 +5,7 @@ using Cluster.Model.Volumes;
 namespace Cluster.Agent.Tasks;
 
 /// <summary>
-/// A long-running action for one task. A task has one at a time, plus at most one each of <see cref="Check"/>,
+/// A long-running action for one task. A task has one at a time, plus two of <see cref="Check"/> and one each of
 /// <see cref="Drain"/> and <see cref="Refresh"/>. All can be repeated.
 /// </summary>
 public abstract record TaskOperation
@@ -33,7 +33,7 @@ public abstract record TaskOperation
         public StopOptions? OneOffStop { get; init; }
     }
 
-    /// <summary>Runs one health check. Succeeds with <see cref="OperationOutcome.Checked"/>.</summary>
+    /// <summary>Runs one health or readiness check. Succeeds with <see cref="OperationOutcome.Checked"/>.</summary>
     public sealed record Check(HealthCheckConfig Plan) : TaskOperation;
 
     /// <summary>
@@ -83,7 +83,7 @@ public abstract record OperationOutcome
 
     public sealed record Exited(ContainerExit Exit) : OperationOutcome;
 
-    public sealed record Failed(string Error, bool IsTemporary) : OperationOutcome;
+    public sealed record Failed(string Error, bool IsTemporary, TaskCause Cause = TaskCause.Other) : OperationOutcome;
 
     /// <summary>The operation was cancelled; how far it got is unknown.</summary>
     public sealed record Cancelled : OperationOutcome

@@ -16,6 +16,9 @@ internal sealed class TaskStore(StepBuilder step, StatusReporter reporter)
 
     public StoredTask? Find(TaskId taskId) => _tasks.GetValueOrDefault(taskId);
 
+    /// <summary>Whether the managers have acknowledged the task's status.</summary>
+    public bool IsReported(StoredTask task) => !reporter.IsPending(task.Id);
+
     public void Add(StoredTask task) => _tasks.Add(task.Id, task);
 
     public void Remove(StoredTask task)
@@ -25,7 +28,9 @@ internal sealed class TaskStore(StepBuilder step, StatusReporter reporter)
     }
 
     /// <summary>Moves the task to a state that is not lower than its current one.</summary>
-    public void Enter(StoredTask task, TaskState state, string message, ClusterTime now, string error = "", int? exitCode = null, int pid = 0)
+    public void Enter(
+        StoredTask task, TaskState state, string message, ClusterTime now, string error = "", int? exitCode = null, int pid = 0,
+        TaskCause cause = TaskCause.Other)
     {
         TaskStatus old = task.Status;
         Invariant.Check(state >= old.State && (state == old.State || !old.State.IsTerminal()), $"the state of task {task.Id} only grows");
@@ -37,6 +42,7 @@ internal sealed class TaskStore(StepBuilder step, StatusReporter reporter)
             Error = Shortened(error),
             ExitCode = exitCode ?? old.ExitCode,
             Pid = pid,
+            StatedCause = cause,
             DrainingSince = state == old.State ? old.DrainingSince : default,
         };
         Set(task, status);

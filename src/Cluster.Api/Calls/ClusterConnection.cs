@@ -77,6 +77,33 @@ public abstract class ClusterConnection(TimeProvider time, IIdSource ids) : IDis
     public Task<T> ChangeAsync<T>(Func<string, AsyncUnaryCall<T>> call, CancellationToken ct) =>
         RepeatedChange.RunAsync(new RequestId(ids.Next()), id => CallAsync(() => call(id)), time, ct);
 
+    /// <summary>Makes a change that the leader works on for long, by repeating the request until it has a result.</summary>
+    public async Task<T> ChangeAsync<T>(Func<string, AsyncUnaryCall<T>> call, Func<T, bool> isInProgress, CancellationToken ct)
+    {
+        RequestId request = new(ids.Next());
+        while (true)
+        {
+            T response = await RepeatedChange.RunAsync(request, id => CallAsync(() => call(id)), time, ct);
+            if (!isInProgress(response)) return response;
+        }
+    }
+
+    /// <summary>Deploys a stack, or makes a dry run.</summary>
+    public async Task<DeployStackResponse> DeployAsync(DeployStackRequest request, CancellationToken ct)
+    {
+        // Older managers would ignore the field, and deploy without a snapshot.
+        if (request.TakeSnapshot && !(await SendAsync(new(request) { DryRun = true, TakeSnapshot = false })).TakesSnapshots)
+            throw Errors.ErrorStatus.ToRpcException(Model.FeatureLevels.TooLow("--snapshot cannot be used"));
+        return await SendAsync(request);
+
+        Task<DeployStackResponse> SendAsync(DeployStackRequest sent) =>
+            ChangeAsync(id => Control.DeployStackAsync(new(sent) { RequestId = id }, Soon(ct)), static response => response.InProgress, ct);
+    }
+
+    /// <summary>Shows the user what the managers have remarked on a change, if this connection has a terminal.</summary>
+    public virtual System.Threading.Tasks.Task RemarkAsync(IEnumerable<string> warnings, IEnumerable<string> notes) =>
+        System.Threading.Tasks.Task.CompletedTask;
+
     /// <summary>Explains why no server answered, for streams, whose failures show only later.</summary>
     public virtual Exception Explain(RpcException e) => e;
 

@@ -26,8 +26,10 @@ public static class ServiceChange
             if (change(service.Spec.ToModel()) is not { } spec) return service;
             UpdateServiceRequest request =
                 new() { ServiceId = service.Id, Version = service.Meta.Version, Spec = spec.ToProto(), ReleaseVolumes = releasesVolumes };
-            return (await daemon.ChangeAsync(
-                id => daemon.Control.UpdateServiceAsync(new UpdateServiceRequest(request) { RequestId = id }, daemon.Soon(ct)), ct)).Service;
+            UpdateServiceResponse response = await daemon.ChangeAsync(
+                id => daemon.Control.UpdateServiceAsync(new UpdateServiceRequest(request) { RequestId = id }, daemon.Soon(ct)), ct);
+            await daemon.RemarkAsync(response.Warnings, response.Notes);
+            return response.Service;
         });
 
     public static Task<Service> ScaleAsync(ClusterConnection daemon, string name, int replicas, CancellationToken ct) => UpdateAsync(

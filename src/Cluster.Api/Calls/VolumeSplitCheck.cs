@@ -21,21 +21,4 @@ public static class VolumeSplitCheck
         List<V1.Node> nodes = await daemon.ListNodesAsync(ct);
         return VolumeSplit.Find(spec, nodes.SelectMany(static node => node.Description?.SharedVolumes ?? []));
     }
-
-    /// <summary>Returns a warning for each volume of the services whose data splits.</summary>
-    public static async Task<IReadOnlyList<string>> WarningsAsync(
-        ClusterConnection daemon,
-        IEnumerable<ServiceSpec> specs,
-        CancellationToken ct
-    )
-    {
-        List<string> warnings = [];
-        foreach (ServiceSpec spec in specs)
-        {
-            IReadOnlyList<string> volumes = await FindAsync(daemon, spec, ct);
-            warnings.AddRange(volumes.Select(volume => VolumeSplit.Describe(spec, volume)));
-        }
-
-        return warnings;
-    }
 }

@@ -104,6 +104,7 @@ public static class AssignmentCodec
             NodeName = model.NodeName,
             DesiredState = model.DesiredState.ToProto(),
             StopPeriods = model.StopPeriods?.ToProto(),
+            RestartsIfUnhealthy = model.RestartsIfUnhealthy,
         };
         if (!model.ServiceLabels.Items.IsEmpty) proto.ServiceLabels.Add(model.ServiceLabels.Items);
         foreach (HostPort port in model.HostPorts) proto.HostPorts.Add(port.ToProto());
@@ -132,6 +133,7 @@ public static class AssignmentCodec
             Generic = FieldReader.List(proto.Generic, "generic", PolicyCodec.ToModel),
             Volumes = FieldReader.List(proto.Volumes, "volumes", VolumeIdentityCodec.ToModel),
             StopPeriods = proto.StopPeriods?.ToModel(),
+            RestartsIfUnhealthy = proto.RestartsIfUnhealthy,
             CsiMounts = FieldReader.List(proto.CsiMounts, "csi_mounts", CsiCodec.ToModel),
         };
     }

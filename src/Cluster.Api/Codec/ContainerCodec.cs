@@ -37,6 +37,7 @@ public static class ContainerCodec
             OomScoreAdj = model.OomScoreAdj,
             Files = { model.Secrets.Select(SecretCodec.ToProto) },
             HealthCheck = model.HealthCheck?.ToProto(),
+            Readiness = model.Readiness?.ToProto(),
             Privileges = model.Privileges == new Privileges() ? null : model.Privileges.ToProto(),
         };
         if (model.Init is { } init) proto.Init = init;
@@ -79,6 +80,7 @@ public static class ContainerCodec
         OomScoreAdj = proto.OomScoreAdj,
         Secrets = FieldReader.List(proto.Files, "files", SecretCodec.ToModel),
         HealthCheck = FieldReader.OrDefault<V1.HealthCheck, HealthCheck?>(proto.HealthCheck, "health_check", HealthCheckCodec.ToModel, null),
+        Readiness = proto.Readiness?.ToModel(),
         Privileges = FieldReader.OrDefault(proto.Privileges, "privileges", ToModel, new Privileges()),
     };
 

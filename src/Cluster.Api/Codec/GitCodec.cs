@@ -20,6 +20,7 @@ public static class GitCodec
             CaCertificates = model.CaCertificates,
             Prune = model.Prunes,
             AllowHostAccess = model.AllowsHostAccess,
+            Snapshot = model.TakesSnapshots,
             IntervalTicks = model.Interval.Ticks,
             DeployTimeoutTicks = model.DeployTimeout.Ticks,
         };
@@ -39,6 +40,7 @@ public static class GitCodec
             CaCertificates = proto.CaCertificates,
             Prunes = proto.Prune,
             AllowsHostAccess = proto.AllowHostAccess,
+            TakesSnapshots = proto.Snapshot,
             Interval = proto.IntervalTicks == 0 ? GitSource.DefaultInterval : new(proto.IntervalTicks),
             DeployTimeout =
                 proto.DeployTimeoutTicks == 0 ? GitSource.DefaultDeployTimeout : new(proto.DeployTimeoutTicks),
@@ -54,6 +56,7 @@ public static class GitCodec
             PollError = model.PollError,
             PollErrorRequest = model.PollErrorRequest,
             Attempt = model.Attempt is { } attempt ? Encode(attempt) : null,
+            Overtaken = model.Overtaken is { } overtaken ? Encode(overtaken) : null,
             Synced = model.Synced is { } synced ? Encode(synced) : null,
             SyncedAtTicks = model.SyncedAt.Ticks,
             Drift = { model.Drift },
@@ -70,6 +73,7 @@ public static class GitCodec
             PollError = proto.PollError,
             PollErrorRequest = proto.PollErrorRequest,
             Attempt = proto.Attempt is { } attempt ? Decode(attempt) : null,
+            Overtaken = proto.Overtaken is { } overtaken ? Decode(overtaken) : null,
             Synced = proto.Synced is { } synced ? Decode(synced) : null,
             SyncedAt = FieldReader.Time(proto.SyncedAtTicks, "synced_at_ticks"),
             Drift = FieldReader.Texts(proto.Drift),

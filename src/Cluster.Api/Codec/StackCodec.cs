@@ -16,6 +16,8 @@ public static class StackCodec
         DataRollback = model.DataRollback?.ToProto(),
         Release = model.Release?.ToProto(),
         Git = model.Git?.ToProto(),
+        Lock = model.Lock?.ToProto(),
+        OperationFailure = model.OperationFailure,
         Declared = model.Declared?.ToProto(),
     };
 
@@ -32,8 +34,24 @@ public static class StackCodec
         DataRollback = proto.DataRollback?.ToModel(),
         Release = proto.Release?.ToModel(),
         Git = proto.Git?.ToModel(),
+        Lock = proto.Lock?.ToModel(),
+        OperationFailure = proto.OperationFailure,
         Declared = proto.Declared?.ToModel(),
     };
+
+    private static V1.StackLock ToProto(this StackLock model) => new()
+    {
+        Operation = (V1.StackOperation)model.Operation,
+        Owner = model.Owner,
+        RequestId = model.Request.ToString(),
+        SourceRevision = model.SourceRevision,
+    };
+
+    private static StackLock ToModel(this V1.StackLock proto) =>
+        new((StackOperation)proto.Operation, proto.Owner, FieldReader.OptionalId<RequestId>(proto.RequestId, "request_id"))
+        {
+            SourceRevision = proto.SourceRevision,
+        };
 
     internal static V1.DeclaredObjects ToProto(this DeclaredObjects model) =>
         new() { Networks = { model.Networks }, Secrets = { model.Secrets }, Configs = { model.Configs } };

@@ -14,6 +14,20 @@ public static class StackReleaseCodec
             Images = { model.Images },
             Leftovers = { model.Leftovers },
             PrunesLeftovers = model.PrunesLeftovers,
+            Origin = (V1.ReleaseOrigin)model.Origin,
+            Targets = { model.Targets.Select(ToProto) },
+            Warnings = { model.Warnings },
+            RequestId = model.Request.ToString(),
+            Changes =
+            {
+                model.Changes.Select(static one => new V1.ReleaseChange
+                {
+                    Action = one.Action,
+                    Member = one.Member,
+                    Name = one.Name,
+                }),
+            },
+            OpenUntilTicks = model.OpenUntil.Ticks,
         };
 
     public static StackRelease ToModel(this V1.StackRelease proto) =>
@@ -27,7 +41,30 @@ public static class StackReleaseCodec
             Images = proto.Images.ToValueList(),
             Leftovers = proto.Leftovers.ToValueList(),
             PrunesLeftovers = proto.PrunesLeftovers,
+            Origin = (ReleaseOrigin)proto.Origin,
+            Targets = FieldReader.List(proto.Targets, "targets", ToModel),
+            Warnings = proto.Warnings.ToValueList(),
+            Request = FieldReader.OptionalId<RequestId>(proto.RequestId, "request_id"),
+            Changes = [.. proto.Changes.Select(static one => new ReleaseChange(one.Action, one.Member, one.Name))],
+            OpenUntil = FieldReader.Time(proto.OpenUntilTicks, "open_until_ticks"),
         };
+
+    private static V1.ReleaseTarget ToProto(ReleaseTarget model) =>
+        new()
+        {
+            ServiceId = model.ServiceId.ToString(),
+            Name = model.Name,
+            Revision = model.Revision,
+            Replicas = model.Replicas,
+        };
+
+    private static ReleaseTarget ToModel(V1.ReleaseTarget proto) =>
+        new(
+            FieldReader.RequiredId<ServiceId>(proto.ServiceId, "service_id"),
+            proto.Name,
+            proto.Revision,
+            proto.Replicas
+        );
 
     private static V1.ReleaseState ToProto(ReleaseState state) =>
         state switch

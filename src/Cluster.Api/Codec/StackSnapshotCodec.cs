@@ -31,7 +31,7 @@ public static class StackSnapshotCodec
         return new DataRollback(target, proto.KeepAs, proto.Owner) { IsRestoring = proto.Restoring };
     }
 
-    private static V1.SnapshotVolume ToProto(SnapshotVolume model) =>
+    public static V1.SnapshotVolume ToProto(SnapshotVolume model) =>
         new()
         {
             Name = model.Name,

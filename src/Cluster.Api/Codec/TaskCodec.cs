@@ -40,6 +40,7 @@ public static class TaskCodec
         EndedBefore = model.EndedBefore,
         FirstEndedAtTicks = model.FirstEndedAt.Ticks,
         WaitsForOthers = model.WaitsForOthers,
+        UnhealthyAction = (V1.UnhealthyAction)model.UnhealthyAction,
     };
 
     public static TaskRecord ToModel(this V1.Task proto) => new()
@@ -58,6 +59,7 @@ public static class TaskCodec
         EndedBefore = proto.EndedBefore,
         FirstEndedAt = FieldReader.Time(proto.FirstEndedAtTicks, "first_ended_at_ticks"),
         WaitsForOthers = proto.WaitsForOthers,
+        UnhealthyAction = (Model.Health.UnhealthyAction)proto.UnhealthyAction,
         HostPorts = FieldReader.List(proto.HostPorts, "host_ports", ToModel),
         Addresses = FieldReader.List(proto.Addresses, "addresses", NetworkCodec.ToModel),
         Generic = FieldReader.List(proto.Generic, "generic", PolicyCodec.ToModel),
@@ -73,6 +75,8 @@ public static class TaskCodec
             Message = model.Message,
             Error = model.Error,
             Pid = model.Pid,
+            UnreadySinceTicks = model.UnreadySince.Ticks,
+            Cause = (V1.TaskCause)model.StatedCause,
             DrainingSinceTicks = model.DrainingSince.Ticks,
         };
         if (model.ExitCode is { } code) proto.ExitCode = code;
@@ -87,6 +91,8 @@ public static class TaskCodec
         Error = proto.Error,
         ExitCode = proto.HasExitCode ? proto.ExitCode : null,
         Pid = proto.Pid,
+        UnreadySince = FieldReader.Time(proto.UnreadySinceTicks, "unready_since_ticks"),
+        StatedCause = Enum.IsDefined(proto.Cause) ? (Model.Health.TaskCause)proto.Cause : Model.Health.TaskCause.Other,
         DrainingSince = FieldReader.Time(proto.DrainingSinceTicks, "draining_since_ticks"),
     };
 

@@ -52,6 +52,8 @@ public static class UpdateCodec
         Trial = model.Trial is { } trial ? ToProto(trial) : null,
         WithdrawnTemplateId = model.Withdrawn.ToString(),
         BaselineStatus = model.BaselineStatus,
+        Cause = (V1.UpdateCause)model.StatedCause,
+        FailedDependency = model.StatedDependency,
         Warning = model.Warning,
     };
 
@@ -67,6 +69,8 @@ public static class UpdateCodec
         Trial = FieldReader.OrDefault<V1.UpdateTrial, UpdateTrial?>(proto.Trial, "trial", ToModel, null),
         Withdrawn = FieldReader.OptionalId<TemplateId>(proto.WithdrawnTemplateId, "withdrawn_template_id"),
         BaselineStatus = proto.BaselineStatus,
+        StatedCause = (Model.Health.UpdateCause)proto.Cause,
+        StatedDependency = proto.FailedDependency,
         Warning = proto.Warning,
     };
 

@@ -5,7 +5,12 @@ namespace Cluster.Api.Errors;
 /// <summary>Maps each kind of error to its gRPC status. The message is passed unchanged.</summary>
 public static class ErrorStatus
 {
-    public static RpcException ToRpcException(this ClusterError error) => new(error.ToStatus());
+    public static RpcException ToRpcException(this ClusterError error) =>
+        error.Reason.Length == 0 ? new(error.ToStatus()) : new(error.ToStatus(), new Metadata { { ErrorReasons.Trailer, error.Reason } });
+
+    /// <summary>Returns one of <see cref="ErrorReasons"/>, or null.</summary>
+    public static string? Reason(this RpcException e) =>
+        e.Trailers.GetValue(ErrorReasons.Trailer) ?? Model.Health.ReleasedMessages.ReasonOfError(e.Status.Detail);
 
     public static Status ToStatus(this ClusterError error) => new(CodeOf(error.Kind), error.Message);
 

@@ -83,7 +83,10 @@ internal sealed class CloneCheck(
             word.Any(char.IsWhiteSpace) ? ShellText.Quote(word) : word
         );
         await context.Output.WriteLineAsync($"  running in {service.Name}: {string.Join(' ', words)}");
-        ExecStart start = new() { TaskId = service.Running[0].Id.ToString(), Command = { settings.Command } };
+        string task = service.Running is [var first, ..]
+            ? first.Id.ToString()
+            : throw new CliException($"service {service.Name} is between two runs, so the command cannot run in it");
+        ExecStart start = new() { TaskId = task, Command = { settings.Command } };
         int exitCode = await ExecCall.RunAsync(context, daemon, isLocal: false, start, static _ => { }, ct);
         string outcome = $"the command in {service.Name} exited with code {exitCode}";
         if (exitCode != 0)

@@ -1,4 +1,5 @@
 using Cluster.Client.Explanations;
+using Cluster.Model.Health;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.States;
@@ -7,7 +8,7 @@ using Cluster.Model.Time;
 namespace Cluster.Backups.Drills;
 
 /// <summary>
-/// Waits until all services of a clone are healthy at once. Unlike in a deployment, tasks may fail meanwhile: many
+/// Waits until all services of a clone are healthy at once. Tasks may fail meanwhile: many
 /// programs exit until their database has recovered.
 /// </summary>
 /// <param name="daemon">Any manager.</param>
@@ -60,10 +61,12 @@ internal sealed class DrillHealth(
 
     private async Task<List<DrillService>> ReadAsync(CancellationToken ct)
     {
+        ClusterNodes nodes = await daemon.ReadNodesAsync(ct);
         List<DrillService> all = [];
         foreach ((string name, ServiceRecord service) in services)
         {
-            all.Add(new DrillService(name, service, await daemon.ListTasksAsync(service.Id.ToString(), "", ct)));
+            List<TaskRecord> tasks = await daemon.ListTasksAsync(service.Id.ToString(), "", ct);
+            all.Add(new DrillService(name, nodes.Judge(service, tasks), tasks));
         }
 
         return all;
@@ -76,7 +79,7 @@ internal sealed class DrillHealth(
         foreach (DrillService service in down)
         {
             TaskDiagnosis? trouble = TaskDiagnosis
-                .Of(service.Record, service.Tasks, now)
+                .Of(service.Health.Service, service.Tasks, now)
                 .FirstOrDefault(one => !service.Running.Contains(one.Task));
             reasons.Add($"service {service.Name} {trouble?.Describe(now) ?? "lacks a running task"}");
             if (trouble is not null)
@@ -96,22 +99,12 @@ internal sealed class DrillHealth(
 }
 
 /// <summary>A service of a clone at one moment, with its name in production.</summary>
-internal sealed record DrillService(string Name, ServiceRecord Record, IReadOnlyList<TaskRecord> Tasks)
+internal sealed record DrillService(string Name, ServiceHealth Health, IReadOnlyList<TaskRecord> Tasks)
 {
-    /// <summary>In the order of the slots. A task with a health check runs only once it has passed.</summary>
-    public IReadOnlyList<TaskRecord> Running { get; } =
-    [
-        .. Tasks
-            .Where(static task =>
-                task is { DesiredState: TaskState.Running, Status: { State: TaskState.Running, IsUnhealthy: false } }
-            )
-            .OrderBy(static task => task.Slot),
-    ];
+    public IReadOnlyList<TaskRecord> Running { get; } = [.. Health.ReadyTasks];
 
-    public bool IsUp => Running.Count >= Math.Max(1, Slots);
+    /// <summary>A drill has only services that ran in production.</summary>
+    public bool IsUp => Health.State == HealthState.Ready;
 
-    public bool IsChecked => Running.All(static task => task.Status.Message == Model.Objects.TaskStatus.Healthy);
-
-    private int Slots =>
-        Record.Spec.Mode.IsGlobal() ? Tasks.DistinctBy(static task => task.SlotNode).Count() : Record.Spec.Replicas;
+    public bool IsChecked => Running.Count > 0 && Running.All(static task => task.Status.Cause == TaskCause.Healthy);
 }

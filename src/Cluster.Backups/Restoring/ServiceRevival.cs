@@ -1,5 +1,6 @@
 using Cluster.Backups.Catalog;
 using Cluster.Client.Explanations;
+using Cluster.Model.Health;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.States;
@@ -16,9 +17,6 @@ internal sealed class ServiceRevival(
 )
 {
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(250);
-
-    /// <summary>A program that exits at once must not count as running.</summary>
-    private static readonly TimeSpan StableFor = TimeSpan.FromSeconds(2);
 
     /// <summary>A task that has had no node for this long needs the user.</summary>
     private static readonly TimeSpan StuckAfter = TimeSpan.FromSeconds(20);
@@ -38,9 +36,9 @@ internal sealed class ServiceRevival(
         while (true)
         {
             List<TaskRecord> tasks = await ListTasksAsync(ct);
-            if (!running.SetEquals(tasks.Where(IsRunning).Select(static task => task.Id)))
+            if (!running.SetEquals(tasks.Where(static task => task.IsReady).Select(static task => task.Id)))
             {
-                running = [.. tasks.Where(IsRunning).Select(static task => task.Id)];
+                running = [.. tasks.Where(static task => task.IsReady).Select(static task => task.Id)];
                 changed = context.Time.GetTimestamp();
             }
 
@@ -49,8 +47,8 @@ internal sealed class ServiceRevival(
             bool isStuck =
                 shortages.Any(static one => one.LacksNode)
                 && shortages.All(static one => one.LacksNode || one.WaitsForOthers)
-                && calm >= (shortages.All(static one => one.IsCertain) ? StableFor : StuckAfter);
-            bool isDone = shortages.Length == 0 && calm >= StableFor;
+                && calm >= (shortages.All(static one => one.IsCertain) ? ServiceHealth.StableFor : StuckAfter);
+            bool isDone = shortages.Length == 0 && calm >= ServiceHealth.StableFor;
             if (isDone || isStuck || context.Time.GetElapsedTime(started) >= options.Timeout)
             {
                 await ConcludeAsync(shortages);
@@ -67,9 +65,6 @@ internal sealed class ServiceRevival(
         }
     }
 
-    private static bool IsRunning(TaskRecord task) =>
-        task is { Status.State: TaskState.Running, DesiredState: TaskState.Running };
-
     private static string Describe(IEnumerable<Shortage> shortages) =>
         string.Join("; ", shortages.Select(static one => $"service {one.Service}: {one.Reason}"));
 
@@ -79,12 +74,13 @@ internal sealed class ServiceRevival(
 
     private async Task<Shortage[]> FindShortagesAsync(RestorePlan plan, List<TaskRecord> tasks, CancellationToken ct)
     {
+        ClusterNodes nodes = await daemon.ReadNodesAsync(ct);
         ILookup<ServiceId, TaskRecord> byService = tasks.ToLookup(static task => task.ServiceId);
         return
         [
             .. (await _cluster.ListServicesAsync(ct))
                 .Where(service => !service.Spec.Mode.IsJob() && !UsesAny(service, IsSkipped))
-                .Select(service => FindShortage(plan, service, [.. byService[service.Id]]))
+                .Select(service => FindShortage(plan, nodes, service, [.. byService[service.Id]]))
                 .OfType<Shortage>(),
         ];
     }
@@ -94,22 +90,21 @@ internal sealed class ServiceRevival(
     private bool UsesAny(ServiceRecord service, Func<SavedVolume, bool> condition) =>
         source.Record.Volumes.Any(volume => volume.Services.Contains(service.Spec.Name) && condition(volume));
 
-    private Shortage? FindShortage(RestorePlan plan, ServiceRecord service, TaskRecord[] tasks)
+    private Shortage? FindShortage(RestorePlan plan, ClusterNodes nodes, ServiceRecord service, TaskRecord[] tasks)
     {
         // What did not run then, such as a replica that kept crashing, is not the restore's to repair.
         int ranThen = source.State.CountRunningTasks(service.Id);
-        int wanted = service.Spec.Mode.IsGlobal()
-            ? Math.Max(1, tasks.Count(static task => task.DesiredState <= TaskState.Running))
-            : service.Spec.Replicas;
-        int expected = service.Spec.Mode.IsGlobal() && ranThen > 0 ? wanted : Math.Min(ranThen, wanted);
-        int running = tasks.Count(IsRunning);
+        ServiceHealth health = nodes.Judge(service, tasks);
+        int expected =
+            service.Spec.Mode.IsGlobal() && ranThen > 0 ? Math.Max(1, health.Wanted) : Math.Min(ranThen, health.Wanted);
+        int running = health.Available - health.Completed;
         if (running >= expected)
         {
             return null;
         }
 
         ClusterTime now = ClusterTime.FromUtc(context.Time.GetUtcNow());
-        TaskDiagnosis[] troubles = [.. TaskDiagnosis.Of(service, tasks, now).Where(static one => !IsRunning(one.Task))];
+        TaskDiagnosis[] troubles = [.. TaskDiagnosis.Of(service, tasks, now).Where(static one => !one.Task.IsReady)];
         string? obstacle = plan.Obstacles.GetValueOrDefault(service.Spec.Name);
         bool lacksNode = troubles.All(static one => one.WaitsForNode) && (troubles.Length > 0 || obstacle is not null);
         string reason = troubles.FirstOrDefault()?.Describe(now) ?? "it has no task yet";

@@ -1,6 +1,5 @@
 using Cluster.Api.V1;
 using Cluster.Cli.Stacks;
-using Cluster.Cli.Stacks.Snapshots;
 using Cluster.Client.Clones;
 using Cluster.Client.Stacks;
 using Cluster.Compose;
@@ -8,11 +7,9 @@ using Grpc.Core;
 
 namespace Cluster.Cli.Clones;
 
-/// <summary><c>stack clone</c>: has the managers create a clone, the nodes copy its volumes, and the managers start it.</summary>
+/// <summary><c>stack clone</c>: asks the leader for a clone, and waits for it.</summary>
 internal sealed class StackCloneCommand : CliCommand
 {
-    private const int MaxCopiesAtOnce = 16;
-
     private readonly CloneFileFlags _file;
     private readonly Option<string[]> _routes;
     private readonly Option<string> _ttl;
@@ -33,7 +30,6 @@ internal sealed class StackCloneCommand : CliCommand
             "Make an isolated copy of a stack with its data, such as: cluster stack clone prod try"
         )
     {
-        CleansUp = true;
         _file = new CloneFileFlags(context);
         Array.ForEach(_file.Options, Add);
         _routes = Texts(
@@ -64,12 +60,10 @@ internal sealed class StackCloneCommand : CliCommand
 
         // Builds take minutes: a clone that the managers would refuse is refused before them.
         PendingClone plan = await PendingClone.CreateAsync(daemon, new(request) { DryRun = true }, ct);
-        StackVolumes volumes = await StackVolumes.FindAsync(daemon, request.Source, ct);
-        volumes.RequireAvailable();
-        await WriteNotesAsync(plan, volumes);
+        await WriteNotesAsync(plan);
         if (flags.GetValue(_dryRun))
         {
-            await WriteMembersAsync("would create", plan, volumes);
+            await WriteMembersAsync("would create", plan);
             return;
         }
 
@@ -78,9 +72,8 @@ internal sealed class StackCloneCommand : CliCommand
             request.Changed = (await _file.BuildAsync(file, flags, daemon, flags.GetValue(_quiet), ct)).ToProto();
         }
 
-        PendingClone clone = await PendingClone.CreateAsync(daemon, request, ct);
-        Stack stack = await FillAndStartAsync(clone, volumes, daemon, ct);
-        await WriteMembersAsync("created", plan, volumes);
+        Stack stack = (await PendingClone.CreateAsync(daemon, request, ct)).Stack;
+        await WriteMembersAsync("created", plan);
         string end =
             request.TtlTicks == 0
                 ? $"'cluster stack rm {stack.Name}' removes it"
@@ -89,67 +82,11 @@ internal sealed class StackCloneCommand : CliCommand
         await Output.FlushAsync(ct);
         if (!flags.GetValue(_detach))
         {
-            StackWaiter waiter = new(daemon, Context, flags.GetValue(_quiet))
+            ReleaseWaiter waiter = new(daemon, Context, flags.GetValue(_quiet))
             {
                 Advise = () => Task.FromResult<string?>($"the clone stays for inspection, and {end}"),
             };
-            await waiter.WaitAsync(stack, names: null, flags.GetValue(_timeout), ct);
-        }
-    }
-
-    private static async Task<Stack> FillAndStartAsync(
-        PendingClone clone,
-        StackVolumes volumes,
-        DaemonConnection daemon,
-        CancellationToken ct
-    )
-    {
-        try
-        {
-            // One failure does not cancel the other calls: a node could complete its copy after the removal.
-            ParallelOptions options = new() { MaxDegreeOfParallelism = MaxCopiesAtOnce, CancellationToken = ct };
-            await Parallel.ForEachAsync(volumes.Volumes, options, (volume, _) => CopyAsync(clone, volume, ct));
-            return await clone.StartAsync(ct);
-        }
-        catch
-        {
-            await DiscardAsync(clone, daemon);
-            throw;
-        }
-    }
-
-    private static async ValueTask CopyAsync(PendingClone clone, StackVolume volume, CancellationToken ct)
-    {
-        VolumeRequest request = new()
-        {
-            Action = VolumeAction.Clone,
-            Volume = volume.Name,
-            NewVolume = clone.NameOf(volume.Name),
-            CloneId = clone.Stack.Id,
-        };
-        try
-        {
-            await volume.Node.AskAsync(request, ct);
-        }
-        catch (CliException e)
-        {
-            throw new CliException($"{volume} was not copied: {e.Message}");
-        }
-    }
-
-    private static async Task DiscardAsync(PendingClone clone, DaemonConnection daemon)
-    {
-        try
-        {
-            await daemon.RemoveCloneAsync(clone.Stack, CancellationToken.None);
-        }
-        catch (RpcException e) when (e.StatusCode == StatusCode.NotFound)
-        {
-            // It has expired meanwhile.
-        }
-        catch (Exception e) when (e is CliException or RpcException)
-        {
-            await daemon.WarnAsync($"the incomplete clone is left: 'cluster stack rm {clone.Stack.Name}' removes it");
+            await waiter.WaitAsync(stack, flags.GetValue(_timeout), ct);
         }
     }
 
@@ -171,6 +108,7 @@ internal sealed class StackCloneCommand : CliCommand
             Name = flags.GetRequiredValue(_name),
             TtlTicks = ParseTtl(flags.GetValue(_ttl)).Ticks,
             Routes = { flags.GetValue(_routes) ?? [] },
+            CopyVolumes = true,
             Prune = _file.Prunes(flags),
             Allowances = new()
             {
@@ -180,7 +118,7 @@ internal sealed class StackCloneCommand : CliCommand
             },
         };
 
-    private async Task WriteNotesAsync(PendingClone plan, StackVolumes volumes)
+    private async Task WriteNotesAsync(PendingClone plan)
     {
         List<string> notes = [.. plan.Notes];
         if (!plan.Stack.CloneInfo.Allowances.Outbound)
@@ -188,34 +126,17 @@ internal sealed class StackCloneCommand : CliCommand
             notes.Insert(0, $"{plan.Stack.Name}: no outbound access");
         }
 
-        // The managers have named the other mounts that are not copied.
-        notes.AddRange(
-            volumes
-                .Skipped.Where(static skipped => skipped.Mount is { Source: "", Storage: null })
-                .Select(skipped =>
-                    $"{plan.NameOf(skipped.Service)}: the anonymous volume at {skipped.Mount.Target} starts empty"
-                )
-        );
-        notes.AddRange(
-            volumes
-                .Volumes.Where(static volume => volume.NeedsFullCopy)
-                .Select(static volume =>
-                    $"{volume} is outside the pool, so its clone is a full copy: see 'cluster volume snapshot prepare'"
-                )
-        );
         foreach (string note in notes)
         {
             await Context.Error.WriteLineAsync($"note: {note}");
         }
     }
 
-    private async Task WriteMembersAsync(string verb, PendingClone plan, StackVolumes volumes)
+    private async Task WriteMembersAsync(string verb, PendingClone plan)
     {
         IEnumerable<string> members =
         [
-            .. volumes.Volumes.Select(volume =>
-                $"volume {plan.NameOf(volume.Name)} from {volume.Name} on {volume.Node.Name}"
-            ),
+            .. plan.Volumes.Select(volume => $"volume {plan.NameOf(volume.Name)} from {volume.Name} on {volume.Node}"),
             .. plan.Services.Select(static service => $"service {service}"),
             .. plan.Stack.CloneInfo.Routes.Select(static own => $"route {own.Route.Host}{own.Route.Path}"),
         ];

@@ -49,7 +49,7 @@ internal sealed class RunFlags : SpecFlags
         _shared =
         [
             new ProcessFlags(isUpdate: false, environment), new SecretFlags(isUpdate: false), new NameFlags(isUpdate: false),
-            new HealthFlags(isUpdate: false),
+            new HealthFlags(isUpdate: false, isService: false),
             new ResourceFlags(isUpdate: false), new IsolationFlags(isUpdate: false), new PrivilegeFlags(isUpdate: false, ofService: false),
         ];
         _ports = Texts("--publish", "Publish a port on this machine: 8080:80, 127.0.0.1:8080:80 on one address only, or 80 on a free port", "-p");

@@ -78,7 +78,7 @@ internal sealed class ExplainCommand : CliCommand
         ServiceRecord service, ExplainedProblems problems, ParseResult flags, DaemonConnection daemon, bool isAlone, CancellationToken ct)
     {
         List<TaskRecord> tasks = await daemon.ListTasksAsync(service.Id.ToString(), "", ct);
-        await Output.WriteLineAsync(Summary(service, tasks));
+        await Output.WriteLineAsync(Summary((await daemon.ReadNodesAsync(ct)).Judge(service, tasks)));
         foreach (string line in problems.OfService(service.Id.ToString())) await Output.WriteLineAsync("  " + line);
         foreach (string line in isAlone ? problems.OfRoutes(service.Spec.Name) : []) await Output.WriteLineAsync("  " + line);
         foreach (string line in isAlone ? await Git.GitText.ExplainAsync(daemon, service.Spec, ct) : []) await Output.WriteLineAsync("  " + line);
@@ -144,26 +144,11 @@ internal sealed class ExplainCommand : CliCommand
         }
     }
 
-    /// <summary>A task and the one that is to replace it count once, since the user has asked for one.</summary>
-    private static string Summary(ServiceRecord service, IReadOnlyList<TaskRecord> tasks)
+    private static string Summary(Model.Health.ServiceHealth health)
     {
-        var wanted = tasks.Where(static task => task.DesiredState <= TaskState.Running)
-            .GroupBy(static task => (task.Slot, task.SlotNode)).ToArray();
-        int running = wanted.Count(static slot => slot.Any(static task => task.Status.State == TaskState.Running));
-
-        // A task that is not restarted leaves its slot without one that should run.
-        int slots = tasks.Where(static task => task.DesiredState <= TaskState.Running || HasEnded(task))
-            .DistinctBy(static task => (task.Slot, task.SlotNode)).Count();
-        int desired = service.Spec.Mode switch
-        {
-            Model.States.ServiceMode.Replicated => Math.Max(wanted.Length, Math.Min(slots, service.Spec.Replicas)),
-            Model.States.ServiceMode.Global when wanted.Length == 0 => slots,
-            _ => wanted.Length,
-        };
-        return string.Create(CultureInfo.InvariantCulture, $"service {service.Spec.Name}: {running} of {desired} tasks running");
-
-        static bool HasEnded(TaskRecord task) =>
-            task is { DesiredState: TaskState.Shutdown, Status.State: TaskState.Complete or TaskState.Failed or TaskState.Rejected };
+        // A job's finished slots want no task.
+        int wanted = health.Service.Job is null ? health.Wanted : health.Slots.Count(static slot => !slot.Current.IsOver);
+        return string.Create(CultureInfo.InvariantCulture, $"service {health.Service.Spec.Name}: {health.Running} of {wanted} tasks running");
     }
 
     /// <summary>Among tasks with the same problem, only the first is shown with its output.</summary>

@@ -31,9 +31,14 @@ internal static class StackExplanation
             yield break;
         }
 
-        if (stack.DataRollback is not null)
+        if (stack.OperationFailure.Length > 0)
         {
-            yield return Model.StackSnapshots.DataRollback.Describe(stack.Name);
+            yield return $"stack {stack.Name}: {stack.OperationFailure}";
+        }
+
+        if (stack.ToModel() is { IsLocked: true } locked)
+        {
+            yield return locked.DescribeLock();
             yield break;
         }
 

@@ -75,6 +75,7 @@ internal sealed class GitStatusCommand : CliCommand
         await WriteAsync("Webhook", source.WebhookSecret.Length > 0 ? $"with secret {source.WebhookSecret}" : "");
         await WriteAsync("Prune", source.Prunes ? "at each sync" : "");
         await WriteAsync("Host access", source.AllowsHostAccess ? "allowed" : "");
+        await WriteAsync("Snapshots", source.TakesSnapshots ? "before each deployment" : "");
     }
 
     private async Task WriteStateAsync(string stack, GitSync git, ClusterTime polledAt)

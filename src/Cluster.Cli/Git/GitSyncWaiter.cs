@@ -173,7 +173,7 @@ internal sealed class GitSyncWaiter(DaemonConnection daemon, CliContext context,
         string[] names = [.. content.Services.Select(static service => service.Name)];
         try
         {
-            await new StackWaiter(daemon, context, isQuiet).WaitAsync(stack, names, timeout: null, ct);
+            await new ReleaseWaiter(daemon, context, isQuiet) { Names = names }.WaitAsync(stack, timeout: null, ct);
         }
         catch (Exception e) when (ErrorText.Describe(e) is { } error)
         {

@@ -84,7 +84,7 @@ internal sealed class OneOffWaiter(CliContext context, DaemonConnection daemon, 
     private void CheckError(TaskRecord task)
     {
         string error = task.Status.Error;
-        bool hasNoPlace = task.NodeId.IsNone && !error.StartsWith(TaskStatus.AwaitingVolume, StringComparison.Ordinal);
+        bool hasNoPlace = task.NodeId.IsNone && task.Status.Cause != Model.Health.TaskCause.AwaitingVolume;
         if (HasFailedFor(hasNoPlace ? PlacementTimeout : RetryTimeout))
         {
             bool mayLackVolume = hasNoPlace && error.Contains("volume", StringComparison.Ordinal);

@@ -17,6 +17,7 @@ internal static class RevisionChanges
     {
         if (after.Release is { RestoresData: true } release) return $"rollback to revision {release.RestoredRevision}, with data";
         if (after.Release is { RestoredRevision: > 0 and var restored }) return $"rollback to revision {restored}";
+        if (after.Release is { Origin: ReleaseOrigin.Recovery }) return $"none: revision {after.Key.Number - 1} has recovered";
         if (before is null) return after.Key.Number <= 1 ? "created" : "";
         if (!isStack) return string.Join("; ", SpecDifference.Of(before.Services[0], after.Services[0]));
         return string.Join(

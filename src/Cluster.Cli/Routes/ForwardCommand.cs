@@ -106,8 +106,8 @@ internal sealed class ForwardCommand : CliCommand
         {
             TaskRecord[] tasks = [.. (await daemon.ListTasksAsync(service, "", ct))
                 .Where(static task => task is { DesiredState: TaskState.Running, Status.State: TaskState.Running })];
-            if (tasks.Any(static task => !task.Status.IsUnhealthy))
-                tasks = [.. tasks.Where(static task => !task.Status.IsUnhealthy)];
+            if (tasks.Any(static task => task.Status.IsReady))
+                tasks = [.. tasks.Where(static task => task.Status.IsReady)];
             if (tasks.Length == 0) throw new CliException("the service has no running task");
             await CarryAsync(daemon,
                 new ExecStart { TaskId = tasks[turn % tasks.Length].Id.ToString(), ForwardPort = port }, client, ct);

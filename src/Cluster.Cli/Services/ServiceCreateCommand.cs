@@ -49,9 +49,7 @@ internal sealed class ServiceCreateCommand : CliCommand
             id => daemon.Control.CreateServiceAsync(new CreateServiceRequest(request) { RequestId = id }, daemon.Soon(ct)), ct);
         await Output.WriteLineAsync(response.Service.Id);
         await Output.FlushAsync(ct);
-        await DependencyFlags.NoteMissingChecksAsync(daemon, Context, spec.DependsOn, ct);
-        await Volumes.VolumeSplitWarning.WriteAsync(daemon, Context, [spec], ct);
-        await TraefikStacks.WarnAsync(daemon, Context, [spec], ct);
+        await daemon.RemarkAsync(response.Warnings, response.Notes);
         if (flags.GetValue(_detach)) return;
         await ServiceWaiter.WaitAsync(daemon, Context, flags.GetValue(_quiet), [response.Service], flags.GetValue(_timeout), ct);
         await ClosedPorts.WarnAsync(daemon, Context, [response.Service.ToModel()], ct);

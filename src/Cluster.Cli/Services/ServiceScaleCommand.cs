@@ -26,7 +26,6 @@ internal sealed class ServiceScaleCommand : CliCommand
         {
             changed.Add(await ServiceChange.ScaleAsync(daemon, service, replicas, ct));
             await Output.WriteLineAsync($"{service} scaled to {replicas}");
-            await Volumes.VolumeSplitWarning.WriteAsync(daemon, Context, [changed[^1].Spec.ToModel()], ct);
             if (changed[^1].Spec.Scaling is not null)
                 await Context.Error.WriteLineAsync($"note: {service} has a range of replicas, and keeps autoscaling; "
                     + $"'cluster service update --replicas {replicas} {service}' sets a fixed number");

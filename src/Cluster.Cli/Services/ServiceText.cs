@@ -114,6 +114,7 @@ internal sealed class ServiceText(TextWriter output, TimeProvider time, ClosedPo
         Line(" ", "Hostname", container.Hostname);
         if (container.DrainPeriod is { } drain) Line(" ", "Drain Period", GoDuration.Format(drain));
         if (container.HealthCheck is { } check) Line(" ", "Healthcheck", check.Test.IsEmpty ? "as the image says" : string.Join(' ', check.Test));
+        if (container.Readiness is { } readiness) Line(" ", "Readiness", string.Join(' ', readiness.Test));
         Privileges privileges = container.Privileges;
         if (privileges.IsUnconfined) Line(" ", "Seccomp", "unconfined");
         if (privileges.SeccompProfile.Length > 0) Line(" ", "Seccomp", ProfileSummary.Of(privileges.SeccompProfile));

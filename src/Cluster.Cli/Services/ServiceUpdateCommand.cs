@@ -62,9 +62,6 @@ internal sealed class ServiceUpdateCommand : CliCommand
             : ServiceChange.SteerAsync(daemon, name, UpdateAction.Continue, ct));
         await Output.WriteLineAsync(name);
         await Output.FlushAsync(ct);
-        if (flags.GetResult("--depends-on-add") is not null)
-            await DependencyFlags.NoteMissingChecksAsync(daemon, Context, changed.ToModel().Spec.DependsOn, ct);
-        await TraefikStacks.WarnAsync(daemon, Context, [changed.Spec.ToModel()], ct);
         if (flags.GetValue(_detach) || action == _pause) return;
         await ServiceWaiter.WaitAsync(daemon, Context, flags.GetValue(_quiet), [changed], flags.GetValue(_timeout), ct);
         if (_spec.PublishesPorts(flags)) await ClosedPorts.WarnAsync(daemon, Context, [changed.ToModel()], ct);
@@ -91,17 +88,7 @@ internal sealed class ServiceUpdateCommand : CliCommand
         IReadOnlyDictionary<string, PinnedImage> pins = images.Length == 0 || flags.GetValue(_noResolve)
             ? new Dictionary<string, PinnedImage>()
             : await ImagePins.GetAsync(daemon, Context.Error.WriteLine, images, preferKnown: false, ct);
-        ServiceSpec? before = null;
-        Service changed = await ServiceChange.UpdateAsync(daemon, name, Change, ct, flags.GetValue(_releaseVolumes));
-        ServiceSpec after = changed.Spec.ToModel();
-        if (Model.Volumes.VolumeSplit.Grows(before!, after)) await Volumes.VolumeSplitWarning.WriteAsync(daemon, Context, [after], ct);
-        return changed;
-
-        ServiceSpec Change(ServiceSpec spec)
-        {
-            before = spec;
-            return Apply(spec, image, flags, pins);
-        }
+        return await ServiceChange.UpdateAsync(daemon, name, spec => Apply(spec, image, flags, pins), ct, flags.GetValue(_releaseVolumes));
     }
 
     private ServiceSpec Apply(ServiceSpec spec, string? image, ParseResult flags, IReadOnlyDictionary<string, PinnedImage> pins)

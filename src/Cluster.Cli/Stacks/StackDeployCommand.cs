@@ -9,6 +9,7 @@ using Cluster.Client.Stacks;
 using Cluster.Compose;
 using Cluster.Compose.Build;
 using Grpc.Core;
+using FeatureLevels = Cluster.Model.FeatureLevels;
 using GitSource = Cluster.Model.Git.GitSource;
 using PinnedImage = Cluster.Model.Specs.PinnedImage;
 using StackSpec = Cluster.Model.Specs.StackSpec;
@@ -16,7 +17,7 @@ using StackSpec = Cluster.Model.Specs.StackSpec;
 namespace Cluster.Cli.Stacks;
 
 /// <summary>
-/// <c>stack deploy</c>: reads the file, has the managers deploy it in one step, then waits until all services run.
+/// <c>stack deploy</c>: reads the file, has the managers deploy it in one step, then waits for their verdict.
 /// With <c>--git</c> it only stores the source, and the leader runs this command for each commit.
 /// </summary>
 internal sealed class StackDeployCommand : CliCommand
@@ -62,7 +63,7 @@ internal sealed class StackDeployCommand : CliCommand
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
-        if (_git.Read(flags, Context, [_dryRun, _snapshot, _stopTraefik, _resolveImage, _gitAttempt]) is { } source)
+        if (_git.Read(flags, Context, [_dryRun, _stopTraefik, _resolveImage, _gitAttempt]) is { } source)
         {
             await FollowAsync(source, flags, daemon, ct);
         }
@@ -86,10 +87,16 @@ internal sealed class StackDeployCommand : CliCommand
             VariableFiles = [.. flags.GetValue(_variables) ?? []],
             Profiles = [.. flags.GetValue(_profiles) ?? []],
             Prunes = flags.GetValue(_prune),
+            TakesSnapshots = flags.GetValue(_snapshot),
         };
 
         // Checked here too, so that a URL with a password is not even sent.
         if (Model.Git.GitSourceValidator.Validate(source) is { } error) throw new CliException(error.Message);
+
+        // Older managers would drop the setting.
+        if (source.TakesSnapshots
+            && (await daemon.CallAsync(() => daemon.Control.GetClusterAsync(new(), daemon.Soon(ct)))).Cluster.FeatureLevel < FeatureLevels.Fourth)
+            throw new CliException(FeatureLevels.TooLow("--snapshot cannot be used with --git").Message);
         FollowGitRequest request = new() { Stack = StackName(flags), Source = source.ToProto() };
         Stack stack = await daemon.ChangeAsync(
             id => daemon.Git.FollowGitAsync(new FollowGitRequest(request) { RequestId = id }, daemon.Soon(ct)), ct);
@@ -107,7 +114,8 @@ internal sealed class StackDeployCommand : CliCommand
             GitCheckout checkout = await GitCheckout.OpenAsync(daemon, StackName(flags), ct);
             await DeployFileAsync(checkout.Read(Context, StackName(flags)), checkout.Prunes, flags, daemon, ct);
         }
-        catch (RpcException e) when (e.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded)
+        catch (RpcException e) when (e.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded
+            || e.Reason() is Model.ErrorReasons.NotYet or Model.ErrorReasons.StackLocked)
         {
             throw new CliException(RpcErrorText.Of(e), GitSyncOptions.TransientExitCode);
         }
@@ -125,9 +133,11 @@ internal sealed class StackDeployCommand : CliCommand
         DeployStackRequest request = new() { Spec = spec.ToProto(), Prune = prunes, DryRun = flags.GetValue(_dryRun) };
         request.GitAttempt = flags.GetValue(_gitAttempt);
         if (request.GitAttempt != 0) GitCheckout.RequireDigests(spec);
-        DeployStackResponse response = flags.GetValue(_snapshot)
-            ? await new Snapshots.SnapshotDeployment(Context, daemon, one => DeployAsync(one, daemon, ct)).RunAsync(request, ct)
-            : await DeployAsync(request, daemon, ct);
+        request.TakeSnapshot = flags.GetValue(_snapshot);
+        DeployStackResponse response = await daemon.DeployAsync(request, ct);
+        string saved = request.DryRun ? "would take a snapshot" : $"took snapshot {response.Snapshot?.Name}";
+        foreach (SnapshotVolume volume in response.Snapshot?.Volumes ?? [])
+            await Output.WriteLineAsync($"{saved} of volume {volume.Name} on {volume.Node}");
         ILookup<(StackMember, string), string> fields = FieldsOf(response);
         foreach (StackChange change in response.Changes)
         {
@@ -145,16 +155,15 @@ internal sealed class StackDeployCommand : CliCommand
         await GitText.NotePauseAsync(Context, response.Stack);
         if (!request.DryRun && response.Changes.Count > 0 && response.Stack.Release is { PrunesLeftovers: true } release)
             await Context.Error.WriteLineAsync($"note: {string.Join(", ", release.Leftovers)} will keep running until the release has succeeded");
-        foreach (string warning in response.Warnings) await Context.Error.WriteLineAsync($"warning: {warning}");
-        await Volumes.VolumeSplitWarning.WriteAsync(daemon, Context, spec.Services, ct);
-        if (!request.DryRun)
-            await DependencyFlags.NoteMissingChecksAsync(
-                daemon, Context, spec.Services.SelectMany(static service => service.DependsOn).Distinct(), ct);
-        if (!request.DryRun) await TraefikStacks.WarnAsync(daemon, Context, spec.Services, ct);
+        await daemon.RemarkAsync(response.Warnings, response.Notes);
         if (request.DryRun || flags.GetValue(_detach)) return;
         string[] deployed = [.. spec.Services.Select(static service => service.Name)];
-        StackWaiter waiter = new(daemon, Context, flags.GetValue(_quiet)) { Advise = () => AdviseRollbackAsync(response, daemon, ct) };
-        await waiter.WaitAsync(response.Stack, deployed, flags.GetValue(_timeout), ct);
+        ReleaseWaiter waiter = new(daemon, Context, flags.GetValue(_quiet))
+        {
+            Names = deployed,
+            Advise = () => AdviseRollbackAsync(response, daemon, ct),
+        };
+        await waiter.WaitAsync(response.Stack, flags.GetValue(_timeout), ct);
         IEnumerable<Service> services = (await daemon.ListStackServicesAsync(response.Stack, ct)).Select(static row => row.Service);
         await ClosedPorts.WarnAsync(
             daemon, Context, [.. services.Where(service => deployed.Contains(service.Spec.Name)).Select(static service => service.ToModel())], ct);
@@ -204,7 +213,7 @@ internal sealed class StackDeployCommand : CliCommand
         // Builds take minutes: a stack that the managers would refuse is refused before them.
         DeployStackRequest trial =
             new() { Spec = file.Stack!.ToProto(), Prune = prunes, DryRun = true };
-        if (builds.Count > 0) await DeployAsync(trial, daemon, ct);
+        if (builds.Count > 0) await daemon.DeployAsync(trial, ct);
         foreach (ComposeBuild build in builds)
         {
             images[build.Image] = $"{FamiliarOf(build)}@{await builder.BuildAsync(build, ct)}";
@@ -214,12 +223,6 @@ internal sealed class StackDeployCommand : CliCommand
     }
 
     public static string FamiliarOf(ComposeBuild build) => ImageReference.Parse(build.Image).Value.Familiar;
-
-    private static Task<DeployStackResponse> DeployAsync(
-        DeployStackRequest request, DaemonConnection daemon, CancellationToken ct) =>
-        daemon.ChangeAsync(
-            id => daemon.Control.DeployStackAsync(new DeployStackRequest(request) { RequestId = id }, daemon.Soon(ct)),
-            ct);
 
     /// <summary>
     /// A built image always gets its digest. No registry is asked for a name that only a build gives.

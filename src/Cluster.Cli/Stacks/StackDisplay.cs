@@ -63,9 +63,10 @@ internal sealed class StackDisplay(CliContext context, bool isQuiet)
             string error = progress.Slots().Where(static task => !task.Status.State.IsTerminal()).Select(static task => task.Status.Error)
                 .FirstOrDefault(static text => text.Length > 0, "").ReplaceLineEndings(" ");
             if (error.Length == 0) error = progress.Step.TrimStart(';', ' ');
+            string suffix = error.Length == 0 ? "" : $", {error}";
             Set(string.Create(
                 CultureInfo.InvariantCulture,
-                $"{progress.Service.Spec.Name}: {progress.Done} out of {progress.Wanted} tasks{(error.Length == 0 ? "" : $", {error}")}"));
+                $"{progress.Service.Spec.Name}: {progress.Rollout.Done} out of {progress.Rollout.Wanted} tasks{suffix}"));
         }
 
         public void Say(IReadOnlyList<string> lines) => display.Say(lines);

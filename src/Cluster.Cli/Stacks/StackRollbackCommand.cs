@@ -1,6 +1,5 @@
 using Cluster.Api.V1;
 using Cluster.Cli.Revisions;
-using Cluster.Cli.Stacks.Snapshots;
 using Cluster.Client.Stacks;
 
 namespace Cluster.Cli.Stacks;
@@ -26,7 +25,7 @@ internal sealed class StackRollbackCommand : CliCommand
     {
         _to = RevisionOption.Create("the latest earlier one that succeeded");
         Add(_to);
-        _withData = Switch("--with-data", "Stop the stack and also restore its volumes, from 'stack deploy --snapshot'; resumes if interrupted");
+        _withData = Switch("--with-data", "Stop the stack and also restore its volumes, from 'stack deploy --snapshot'");
         _dryRun = Switch("--dry-run", "With --with-data: check and show what would change, without applying it");
         _force = Switch("--force", "With --with-data: do not prompt for confirmation", "-f");
         _abort = Switch("--abort", "With --with-data: undo an unfinished rollback, and start the current revision with its data");
@@ -66,8 +65,8 @@ internal sealed class StackRollbackCommand : CliCommand
                 $"nothing to roll back: stack {stack.Name} already matches that revision; "
                     + $"'cluster stack history {stack.Name}' shows its revisions, and --to REVISION restores another");
         if (flags.GetValue(_detach)) return;
-        await new StackWaiter(daemon, Context, isUnchanged || flags.GetValue(_quiet))
-            .WaitAsync(stack, names: null, flags.GetValue(_timeout), ct);
+        await new ReleaseWaiter(daemon, Context, isUnchanged || flags.GetValue(_quiet))
+            .WaitAsync(changed.Stack ?? stack, flags.GetValue(_timeout), ct);
     }
 
     private void CheckFlags(ParseResult flags)
@@ -82,7 +81,7 @@ internal sealed class StackRollbackCommand : CliCommand
 
     private async Task RunWithDataAsync(Stack stack, ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
-        DataRollbackRun run = new(Context, daemon, stack)
+        DataRollbackClient run = new(Context, daemon, stack)
         {
             IsForced = flags.GetValue(_force),
             IsQuiet = flags.GetValue(_quiet),
@@ -101,8 +100,8 @@ internal sealed class StackRollbackCommand : CliCommand
         }
         else
         {
-            await run.RollBackAsync(flags.GetValue(_to), ct);
-            if (!flags.GetValue(_detach)) await new StackWaiter(daemon, Context, run.IsQuiet).WaitAsync(stack, names: null, run.Timeout, ct);
+            Stack released = await run.RollBackAsync(flags.GetValue(_to), ct);
+            if (!flags.GetValue(_detach)) await new ReleaseWaiter(daemon, Context, run.IsQuiet).WaitAsync(released, run.Timeout, ct);
         }
 
         if (!flags.GetValue(_detach)) await run.WaitForReplicasAsync(ct);

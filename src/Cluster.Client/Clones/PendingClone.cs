@@ -4,7 +4,7 @@ using Grpc.Core;
 
 namespace Cluster.Client.Clones;
 
-/// <summary>A clone that has its record and its TTL, but no services yet. Its creator fills the volumes, and starts it.</summary>
+/// <summary>A clone that was just created or planned. Unless the leader copies its volumes, its creator fills and starts it.</summary>
 internal sealed class PendingClone(DaemonConnection daemon, CreateCloneRequest request, CreateCloneResponse created)
 {
     private readonly CloneNames _names = new(created.Stack.ToModel());
@@ -15,6 +15,9 @@ internal sealed class PendingClone(DaemonConnection daemon, CreateCloneRequest r
     public IReadOnlyList<string> Notes => created.Notes;
 
     public IReadOnlyList<string> Services => created.Services;
+
+    /// <summary>The volumes of the source that the leader copies.</summary>
+    public IReadOnlyList<SnapshotVolume> Volumes => created.Volumes;
 
     /// <summary>A volume needs these labels to be removed with the clone.</summary>
     public Model.Specs.Labels VolumeLabels => _names.VolumeLabels;
@@ -30,14 +33,19 @@ internal sealed class PendingClone(DaemonConnection daemon, CreateCloneRequest r
             CreateCloneResponse created = await daemon.ChangeAsync(
                 id =>
                     daemon.Clones.CreateCloneAsync(new CreateCloneRequest(request) { RequestId = id }, daemon.Soon(ct)),
+                static response => response.InProgress,
                 ct
             );
-            return new PendingClone(daemon, request, created);
+            return created.CopiesVolumes == request.CopyVolumes
+                ? new PendingClone(daemon, request, created)
+                : throw TooOld();
         }
         catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented && request.Changed is null)
         {
-            throw new CliException(Model.FeatureLevels.TooLow("stacks cannot be cloned").Message);
+            throw TooOld();
         }
+
+        static CliException TooOld() => new(Model.FeatureLevels.TooLow("stacks cannot be cloned").Message);
     }
 
     /// <summary>Returns the clone's name for a volume, service, network, secret or config of the source.</summary>

@@ -130,6 +130,12 @@ internal sealed class DaemonConnection : ClusterConnection
         foreach (string warning in warnings) await _context.Error.WriteLineAsync($"warning: {Visible.Value(warning)}");
     }
 
+    public override async Task RemarkAsync(IEnumerable<string> warnings, IEnumerable<string> notes)
+    {
+        await WarnAsync(warnings);
+        foreach (string note in notes) await _context.Error.WriteLineAsync($"note: {Visible.Value(note)}");
+    }
+
     /// <summary>For a call whose answer only adds a hint, and is not worth a longer wait.</summary>
     public CallOptions Briefly(CancellationToken ct) => new(deadline: Within(TimeSpan.FromSeconds(2)), cancellationToken: ct);
 

@@ -18,7 +18,7 @@ internal static class GateText
     {
         if (service.IsHeld && service.Spec.Labels.Get(StackRecord.Label) is { } stack)
         {
-            return [Model.StackSnapshots.DataRollback.Describe(stack)];
+            return [$"it is stopped for a rollback with data: 'cluster explain {stack}' shows details"];
         }
 
         if (service.IsRunSkipped)

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Cluster.Model.Health;
 using Cluster.Model.Naming;
 using Cluster.Model.Objects;
 using Cluster.Model.States;
@@ -54,6 +55,8 @@ internal sealed record TaskDiagnosis(ServiceRecord Service, TaskRecord Task, Tas
     /// <summary>Describes what happened to the task, starting with the verb.</summary>
     public string Describe(ClusterTime now)
     {
+        if (Task.Status.Cause == TaskCause.NotReady) return $"gets no traffic, {Task.Status.Error.ReplaceLineEndings(" ")}".TrimEnd(',', ' ');
+        if (Task.Status.Cause == TaskCause.AwaitingRestart) return $"waits for its turn to restart, {Task.Status.Error.ReplaceLineEndings(" ")}";
         if (Ended is null) return DescribeStart(now);
         string verb = Ended.Status.State switch { TaskState.Rejected => "could not start", TaskState.Complete => "ended", _ => "failed" };
         string often = Ends > 1
@@ -72,13 +75,13 @@ internal sealed record TaskDiagnosis(ServiceRecord Service, TaskRecord Task, Tas
         if (Task.WaitsForOthers && !Service.Spec.DependsOn.IsEmpty) return $"'cluster explain {Service.Spec.DependsOn[0].Service}' shows details";
         if (HasStartedSince) return null;
         if (Ended is null) return AdviceForStart();
-        if (Ended.Status.Error.Contains(ImageErrors.NoVariant, StringComparison.Ordinal))
+        if (Ended.Status.Cause == TaskCause.NoImageForPlatform)
             return $"build the image for that platform too; 'cluster service update --image IMAGE {service}' looks up its platforms again";
-        if (Ended.Status.Error.StartsWith(ImageErrors.NoImage, StringComparison.Ordinal))
+        if (Ended.Status.Cause == TaskCause.NoImage)
             return $"'cluster service update --image IMAGE {service}' sets another image, 'cluster image load' loads this one";
-        if (Ended.Status.Error.Contains(TaskStatus.OutOfMemory, StringComparison.Ordinal))
+        if (Ended.Status.Cause == TaskCause.OutOfMemory)
             return $"'cluster service update --limit-memory SIZE {service}' raises the limit";
-        if (Ended.Status.Error.Contains(TaskStatus.NodeOutOfMemory, StringComparison.Ordinal))
+        if (Ended.Status.Cause == TaskCause.NodeOutOfMemory)
             return $"'cluster service update --reserve-memory SIZE {service}' places it on a node with enough memory";
         return Ended.Status.State == TaskState.Rejected ? null : $"'cluster service logs {service}' shows its full output";
     }
@@ -86,11 +89,15 @@ internal sealed record TaskDiagnosis(ServiceRecord Service, TaskRecord Task, Tas
     /// <summary>Returns the reason why a task terminated, without the words common to all errors of its kind.</summary>
     public static string ReasonOf(TaskStatus end)
     {
-        if (end.ExitCode is not { } code || end.Error.StartsWith(TaskStatus.Unhealthy, StringComparison.Ordinal))
+        if (end.ExitCode is not { } code || end.Cause is TaskCause.Unhealthy or TaskCause.Fenced)
             return end.Error.Length > 0 ? end.Error.ReplaceLineEndings(" ") : end.Message;
-        string? memory = Array.Find(
-            [TaskStatus.OutOfMemory, TaskStatus.NodeOutOfMemory, TaskStatus.EarlierOutOfMemory],
-            (string words) => end.Error.Contains(words, StringComparison.Ordinal));
+        string? memory = end.Cause switch
+        {
+            TaskCause.OutOfMemory => TaskStatus.OutOfMemory,
+            TaskCause.NodeOutOfMemory => TaskStatus.NodeOutOfMemory,
+            TaskCause.EarlierOutOfMemory => TaskStatus.EarlierOutOfMemory,
+            _ => null,
+        };
         string more = memory is not null ? $": {memory}"
             : code is > SignalBase and <= SignalBase + LastSignal ? $" (signal {(code - SignalBase).ToString(CultureInfo.InvariantCulture)})"
             : "";
@@ -100,7 +107,7 @@ internal sealed record TaskDiagnosis(ServiceRecord Service, TaskRecord Task, Tas
     /// <summary>Earlier tasks could not start, and this one runs: the cause is gone.</summary>
     private bool HasStartedSince => Ended?.Status.State == TaskState.Rejected && Task.Status.State == TaskState.Running;
 
-    private bool IsAwaitingHealth => Task.Status is { State: TaskState.Starting, Message: TaskStatus.AwaitingHealth };
+    private bool IsAwaitingHealth => Task.Status is { State: TaskState.Starting, Cause: TaskCause.AwaitingHealth };
 
     private static IEnumerable<TaskDiagnosis> OfSlot(ServiceRecord service, TaskRecord[] newestFirst, ClusterTime now)
     {
@@ -118,7 +125,7 @@ internal sealed record TaskDiagnosis(ServiceRecord Service, TaskRecord Task, Tas
             TaskRecord? ended = HasEnded(task) ? task : task.StartAfter.IsNone ? null
                 : newestFirst.FirstOrDefault(older => older.Meta.CreatedVersion < task.Meta.CreatedVersion && older.Template == task.Template);
             if (ended is not null && !HasEnded(ended)) ended = null;
-            bool runsWell = task.Status is { State: TaskState.Running, Error.Length: 0 } && (ended is null || now - task.Status.Since > Recovered);
+            bool runsWell = task.Status is { IsReady: true, Error.Length: 0 } && (ended is null || now - task.Status.Since > Recovered);
             if (!runsWell) yield return Make(service, task, ended, newestFirst);
         }
     }
@@ -145,7 +152,7 @@ internal sealed record TaskDiagnosis(ServiceRecord Service, TaskRecord Task, Tas
     private string? AdviceForStart()
     {
         if (IsAwaitingHealth) return $"'cluster task exec {Name} COMMAND' runs a command in its container";
-        if (Task.Status is not { State: TaskState.Starting, Message: TaskStatus.Opening }) return null;
+        if (Task.Status is not { State: TaskState.Starting, Cause: TaskCause.AwaitingPort }) return null;
         string ports = string.Join(" or ", Service.Spec.Ports.Select(static port => port.TargetPort).Distinct());
         return $"its program must listen on port {ports}; 'cluster service logs {Service.Spec.Name}' often shows the port that it uses";
     }

@@ -36,9 +36,7 @@ internal static class TraefikStacks
         foreach (ServiceSpec traefik in traefiks)
         {
             if (hasOldManager) CheckReplaceable(traefik);
-
-            // Routes answer on all addresses, so they cannot take the place of a Traefik on 127.0.0.1.
-            if (!isRequested && traefik.Ports.Where(IsWebPort).All(static port => port.IsLoopbackOnly)) continue;
+            if (!isRequested && !IsReplaceable(traefik)) continue;
             idle.Add(traefik.Name);
             await context.Error.WriteLineAsync(readsLabels
                 ? $"note: service {traefik.Name} gets no tasks, because the cluster reads Traefik's labels itself"
@@ -51,39 +49,13 @@ internal static class TraefikStacks
         return WithStopped(stack, idle);
     }
 
-    /// <summary>Stops the named services, and drops the dependencies on them.</summary>
-    internal static StackSpec WithStopped(StackSpec stack, HashSet<string> idle)
-    {
-        return stack with
-        {
-            Services = [.. stack.Services.Select(service => idle.Contains(service.Name)
-                ? Stop(service)
-                : service with { DependsOn = [.. service.DependsOn.Where(other => !idle.Contains(other.Service))] })],
-        };
-    }
-
-    /// <summary>
-    /// Warns of the labels of these services that are not understood, and with a Traefik among them, of those of all
-    /// services. It also warns of middlewares that name a missing service.
-    /// </summary>
-    public static async Task WarnAsync(
-        DaemonConnection daemon, CliContext context, IReadOnlyList<ServiceSpec> services, CancellationToken ct)
-    {
-        bool hasLabels = services.Any(static service => TraefikRouteTable.DependsOn(service with { Routes = [] }, readsLabels: true));
-        bool hasSteps = services.SelectMany(static service => service.Routes).Any(static route => !route.Middlewares.IsEmpty);
-        if (!(hasLabels || hasSteps) || await TryListAsync(daemon, ct) is not { } all) return;
-        bool hasTraefik = services.Any(ConfiguresRoutes);
-        foreach (Api.V1.RouteRemark note in all.Notes.Where(
-            note => hasTraefik || services.Any(service => service.Name == note.Service)))
-            await context.Error.WriteLineAsync($"warning: service {note.Service}: {note.Text}");
-    }
-
     /// <summary>Tells what became of the existing services when the cluster began to read their labels.</summary>
     public static async Task WarnOfAllAsync(DaemonConnection daemon, CliContext context, CancellationToken ct)
     {
         ServiceSpec[] services = [.. (await daemon.ListServicesAsync(ct))
             .Where(static row => !row.Service.Removing).Select(static row => row.Service.Spec.ToModel())];
-        await WarnAsync(daemon, context, services, ct);
+        foreach (Api.V1.RouteRemark note in (await TryListAsync(daemon, ct))?.Notes ?? [])
+            await context.Error.WriteLineAsync($"warning: service {note.Service}: {note.Text}");
         bool hasLabels = services.Any(static service => RouteTable.MayHaveRoutes(service with { Routes = [] }, readsLabels: true));
         if (hasLabels && !services.Any(ConfiguresRoutes))
             await context.Error.WriteLineAsync(

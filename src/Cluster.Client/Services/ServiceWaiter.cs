@@ -1,6 +1,7 @@
 using Cluster.Api.V1;
 using Cluster.Client.Doctor;
 using Cluster.Client.Explanations;
+using Cluster.Model.Health;
 using Cluster.Model.Ids;
 using Cluster.Model.Naming;
 using Cluster.Model.Objects;
@@ -11,29 +12,19 @@ using TaskState = Cluster.Model.States.TaskState;
 namespace Cluster.Client.Services;
 
 /// <summary>
-/// Waits until a service matches its spec and, unless that is proven, stays so for a moment. It follows the watch
-/// service, and falls back to polling if the watch is unavailable or breaks.
+/// Shows the <see cref="Rollout"/> of one service until it ends. It follows the watch service, and falls back to polling
+/// if the watch is unavailable or breaks.
 /// </summary>
-internal sealed class ServiceWaiter(DaemonConnection daemon, CliContext context, IProgressDisplay display)
+internal sealed class ServiceWaiter(DaemonConnection daemon, CliContext context, IProgressDisplay display, string serviceId, RolloutGoal goal)
 {
-    /// <summary>
-    /// A container that exits at once must not count as running, and a task whose replacement is not listed yet must
-    /// not count as the last.
-    /// </summary>
-    private static readonly TimeSpan StableFor = TimeSpan.FromSeconds(2);
-
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(500);
 
     private const int OftenEnough = 5;
 
-    /// <summary>Set for a new service, whose port all nodes open a moment after its first task runs.</summary>
-    private bool _opensPort;
-    private bool _isScaling;
-
     /// <summary>The warning of an update that had completed before the wait is no news.</summary>
     private bool _hasSeenUpdate;
-    private long? _settledSince;
-    private UpdateOutcome _outcome = new(isForward: false, []);
+    private long _stageSince;
+    private RolloutStage? _stage;
 
     private TroubleReport? _report;
 
@@ -80,16 +71,13 @@ internal sealed class ServiceWaiter(DaemonConnection daemon, CliContext context,
                     continue;
                 }
 
-                ServiceWaiter waiter = new(daemon, context, new ProgressDisplay(context, isQuiet))
+                ServiceRecord record = service.ToModel();
+                RolloutGoal wanted = new(record.Revision.Number) { Spec = isScaling ? null : record.Spec, IsScaling = isScaling };
+                ServiceWaiter waiter = new(daemon, context, new ProgressDisplay(context, isQuiet), service.Id, wanted)
                 {
-                    _isScaling = isScaling,
                     _hasSeenUpdate = service.Update?.State == UpdateState.Updating,
                 };
-                if (service.Update is { State: UpdateState.Updating or UpdateState.RollbackStarted } update)
-                    waiter._outcome = new(update.State == UpdateState.Updating, (await daemon.ListRevisionsAsync(service.Id, ending)).Revisions);
-                waiter._opensPort =
-                    service.Meta.Version == service.Meta.CreatedVersion && service.Spec.Ports.Any(static port => port.Mode == PublishMode.Ingress);
-                await waiter.WaitAsync(service.Id, ending);
+                await waiter.WaitAsync(ending);
             }
         }
     }
@@ -98,14 +86,45 @@ internal sealed class ServiceWaiter(DaemonConnection daemon, CliContext context,
     private static bool BeginsLater(Service service) =>
         service.Job is { } job && (job.Run == 0 || (job.NextAtTicks > 0 && job.Run != service.Meta.Version));
 
-    public async Task WaitAsync(string serviceId, CancellationToken ct)
+    /// <summary>Waits for a change that is no release, and so gets no verdict from the leader.</summary>
+    /// <exception cref="CliException">The service does not reach its goal.</exception>
+    public async Task WaitAsync(CancellationToken ct)
     {
-        bool isWatching = true;
-        while (!await (isWatching ? WatchAsync(serviceId, ct) : PollAsync(serviceId, ct))) isWatching = false;
+        ServiceProgress last = await FollowAsync(HasEnded, ct);
+        if (last.Rollout.Stage != RolloutStage.Reached) throw new CliException(await ExplainAsync(last, ct));
+        ReportSuccess(last);
     }
 
-    /// <summary>Returns true once the service has converged, or false if the watch ends first.</summary>
-    private async Task<bool> WatchAsync(string serviceId, CancellationToken ct)
+    /// <summary>Shows the progress until the condition holds, and returns the state then.</summary>
+    public async Task<ServiceProgress> FollowAsync(Func<ServiceProgress, bool> isOver, CancellationToken ct)
+    {
+        if (await WatchAsync(isOver, ct) is { } watched) return watched;
+        while (true)
+        {
+            ServiceProgress progress = await LoadAsync(ct);
+            if (await ShowAsync(progress, isOver, ct)) return progress;
+            await Task.Delay(PollPeriod, context.Time, ct);
+        }
+    }
+
+    public void ReportSuccess(ServiceProgress progress)
+    {
+        string name = progress.Service.Spec.Name;
+        if (progress.Service.IsRunSkipped) display.Finish($"{name} {GateText.Skipped}");
+        else display.Finish(progress.Service.Job is null ? $"verify: service {name} converged" : $"job {name} complete");
+        if (FindWarning(progress) is { } warning) display.Say([$"warning: service {name} {warning}"]);
+        if (HostWarnings.OfLeftOut(name, progress.Rollout.LeftOut) is [_, ..] leftOut) display.Say(leftOut);
+    }
+
+    /// <summary>Prints the output of the task that has failed, and returns the command's error.</summary>
+    public async Task<string> ExplainAsync(ServiceProgress progress, CancellationToken ct)
+    {
+        await TellEndAsync(progress, ct);
+        return await RolloutText.DescribeAsync(daemon, progress.Rollout, ct);
+    }
+
+    /// <summary>Returns null if the watch ends first.</summary>
+    private async Task<ServiceProgress?> WatchAsync(Func<ServiceProgress, bool> isOver, CancellationToken ct)
     {
         using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(ct);
         WatchRequest request = new() { ServiceId = serviceId, Kinds = { WatchKind.Service, WatchKind.Task, WatchKind.Node } };
@@ -113,87 +132,60 @@ internal sealed class ServiceWaiter(DaemonConnection daemon, CliContext context,
         try
         {
             // The first batch confirms that the watch has started, so a list taken after it misses nothing.
-            if (!await watch.ResponseStream.MoveNext(ct)) return false;
-            ServiceProgress progress = await LoadAsync(serviceId, ct);
+            if (!await watch.ResponseStream.MoveNext(ct)) return null;
+            ServiceProgress progress = await LoadAsync(ct);
             Task<bool> next = watch.ResponseStream.MoveNext(ct);
-            while (!await IsStableAsync(progress, ct))
+            while (!await ShowAsync(progress, isOver, ct))
             {
                 await Task.WhenAny(next, Task.Delay(PollPeriod, context.Time, ct));
                 ct.ThrowIfCancellationRequested();
                 if (!next.IsCompleted) continue;
-                if (!await next) return false;
-                Apply(progress, watch.ResponseStream.Current);
+                if (!await next) return null;
+                foreach (WatchEvent change in watch.ResponseStream.Current.Events) progress.Apply(change);
                 next = watch.ResponseStream.MoveNext(ct);
             }
 
             await ending.CancelAsync();
-            return true;
+            return progress;
         }
         catch (RpcException) when (!ct.IsCancellationRequested)
         {
-            return false;
+            return null;
         }
     }
 
-    /// <summary>Polls once. Returns false if the service has not converged.</summary>
-    private async Task<bool> PollAsync(string serviceId, CancellationToken ct)
-    {
-        ServiceProgress progress = await LoadAsync(serviceId, ct);
-        if (await IsStableAsync(progress, ct)) return true;
-        await Task.Delay(PollPeriod, context.Time, ct);
-        return false;
-    }
-
-    private async Task<ServiceProgress> LoadAsync(string serviceId, CancellationToken ct)
+    private async Task<ServiceProgress> LoadAsync(CancellationToken ct)
     {
         GetServiceResponse service = await daemon.GetServiceAsync(serviceId, ct);
         IEnumerable<NodeRecord> nodes = (await daemon.ListNodesAsync(ct)).Select(node => node.ToModel());
-        return new ServiceProgress(service.Service.ToModel(), await daemon.ListTasksAsync(serviceId, "", ct), nodes) { IsOfScaling = _isScaling };
+        return new ServiceProgress(service.Service.ToModel(), await daemon.ListTasksAsync(serviceId, "", ct), nodes) { Goal = goal };
     }
 
-    private static void Apply(ServiceProgress progress, WatchBatch batch)
+    private async Task<bool> ShowAsync(ServiceProgress progress, Func<ServiceProgress, bool> isOver, CancellationToken ct)
     {
-        foreach (WatchEvent change in batch.Events)
+        if (progress.Service is { IsRunSkipped: false, Removing: false }) display.Show(progress);
+        _hasSeenUpdate |= progress.Service.Update is { IsGoingOn: true };
+        if (progress.Rollout.Stage != _stage)
         {
-            switch (change.ObjectCase)
-            {
-                case WatchEvent.ObjectOneofCase.Task when change.Deleted:
-                    progress.Delete(TaskId.Parse(change.Task.Id));
-                    break;
-                case WatchEvent.ObjectOneofCase.Task:
-                    progress.Put(change.Task.ToModel());
-                    break;
-                case WatchEvent.ObjectOneofCase.Node when change.Deleted:
-                    progress.Delete(NodeId.Parse(change.Node.Id));
-                    break;
-                case WatchEvent.ObjectOneofCase.Node:
-                    progress.Put(change.Node.ToModel());
-                    break;
-                case WatchEvent.ObjectOneofCase.Service when change.Deleted:
-                    progress.DeleteService();
-                    break;
-                case WatchEvent.ObjectOneofCase.Service:
-                    progress.Put(change.Service.ToModel());
-                    break;
-            }
-        }
-    }
-
-    private async Task<bool> IsStableAsync(ServiceProgress progress, CancellationToken ct)
-    {
-        try
-        {
-            if (IsStable(progress)) return true;
-        }
-        catch (CliException)
-        {
-            await TellEndAsync(progress, ct);
-            throw;
+            _stage = progress.Rollout.Stage;
+            _stageSince = context.Time.GetTimestamp();
+            if (_stage == RolloutStage.RollingBack) display.Finish(progress.Rollout.Reason);
         }
 
+        if (isOver(progress)) return true;
         await TellLoopAsync(progress, ct);
         return false;
     }
+
+    private bool HasEnded(ServiceProgress progress) => progress.Rollout.Stage switch
+    {
+        RolloutStage.Progressing or RolloutStage.AwaitingResponse or RolloutStage.RollingBack => false,
+        RolloutStage.Reached => !progress.HasStoppingTasks && context.Time.GetElapsedTime(_stageSince) >= progress.Rollout.TrialTime,
+
+        // The lists are not read at one instant, so they may lack a task's replacement.
+        RolloutStage.GivenUp => context.Time.GetElapsedTime(_stageSince) >= ServiceHealth.StableFor,
+        _ => true,
+    };
 
     /// <summary>Reports a crash loop. Otherwise the user would wait in silence for a program that never runs.</summary>
     private async Task TellLoopAsync(ServiceProgress progress, CancellationToken ct)
@@ -216,7 +208,7 @@ internal sealed class ServiceWaiter(DaemonConnection daemon, CliContext context,
     /// <summary>Prints the output of the task that ended the wait.</summary>
     private async Task TellEndAsync(ServiceProgress progress, CancellationToken ct)
     {
-        bool isRecent = _hasSeenUpdate || progress.Service.Gate is not null;
+        bool isRecent = _hasSeenUpdate || progress.Service.Gate is not null || progress.Rollout.Stage == RolloutStage.RolledBack;
         if (isRecent && Model.Objects.DependencyGate.FindFailed(progress.Service) is not null)
         {
             display.Say(await GateText.TellFailedAsync(daemon, progress.Service, ct));
@@ -226,64 +218,14 @@ internal sealed class ServiceWaiter(DaemonConnection daemon, CliContext context,
         ClusterTime since = progress.Service.Update?.StartedAt ?? default;
         TaskRecord? last = progress.Tasks.Where(task => task.Status.State is TaskState.Failed or TaskState.Complete && task.Status.Since >= since)
             .MaxBy(static task => task.Status.Since);
-        if (progress.IsRemoved || progress.Service.Removing || last is null || last.Id == _told) return;
+        if (progress.Service.Removing || last is null || last.Id == _told) return;
         display.Say(await LastLines.TellAsync(daemon, progress.Service.Spec.Name, last, ct));
-    }
-
-    private bool IsStable(ServiceProgress progress)
-    {
-        if (progress.IsRemoved || progress.Service.Removing)
-            throw new CliException($"service {progress.Service.Spec.Name} was removed in the meantime");
-        if (progress.Service.IsRunSkipped)
-        {
-            display.Finish($"{progress.Service.Spec.Name} {GateText.Skipped}");
-            return true;
-        }
-
-        display.Show(progress);
-        _hasSeenUpdate |= progress.Service.Update is { IsGoingOn: true };
-        if (!progress.ScalesPreviousVersion)
-        {
-            _outcome.Look(progress.Service);
-            if (_outcome.Notice is { } notice) display.Finish(notice);
-        }
-
-        TaskRecord? givenUp = progress.GivenUp;
-        if (!progress.IsConverged && givenUp is null)
-        {
-            _settledSince = null;
-            return false;
-        }
-
-        _settledSince ??= context.Time.GetTimestamp();
-        if (givenUp is null && progress.AwaitsFirstResponse)
-        {
-            if (Model.Objects.FirstResponseCheck.FailureOf(progress.Service) is not { } failure) return false;
-            string name = progress.Service.Spec.Name;
-            throw new CliException($"service {name} runs, but {failure}: check the port of its route and 'cluster service logs {name}'");
-        }
-
-        bool isProven = progress.Wanted == 0 || (givenUp is null && progress.IsProven && !_opensPort);
-        if (!isProven && context.Time.GetElapsedTime(_settledSince.Value) < StableFor) return false;
-        if (givenUp is not null) throw new CliException(Describe(progress.Service.Spec.Name, givenUp, progress.IsJob));
-        display.Finish(progress.IsJob ? $"job {progress.Service.Spec.Name} complete" : $"verify: service {progress.Service.Spec.Name} converged");
-        if (FindWarning(progress) is { } warning) display.Say([$"warning: service {progress.Service.Spec.Name} {warning}"]);
-        if (HostWarnings.OfLeftOut(progress.Service.Spec.Name, progress.LeftOut) is [_, ..] leftOut) display.Say(leftOut);
-        return true;
     }
 
     private string? FindWarning(ServiceProgress progress) => progress.Service switch
     {
-        { Gate: { } gate } when progress.ScalesPreviousVersion => $"runs its previous version until {gate.Dependency} is ready",
+        { Gate: { } gate } when progress.Rollout.ScalesPreviousVersion => $"runs its previous version until {gate.Dependency} is ready",
         { Update: { Warning.Length: > 0 } update } when _hasSeenUpdate => $"was updated with {update.Warning}",
         _ => null,
     };
-
-    private static string Describe(string service, TaskRecord ended, bool isOfJob)
-    {
-        string task = TaskName.Short(service, ended.Slot, ended.SlotNode), state = ended.Status.State.ToString().ToLowerInvariant();
-        string error = ended.Status.Error.Length > 0 ? $": {ended.Status.Error}" : "";
-        string again = isOfJob ? $", and 'cluster service update --force {service}' runs it again" : "";
-        return $"task {task} has ended ({state}) and is not restarted{error}; 'cluster service logs {service}' may show why{again}";
-    }
 }

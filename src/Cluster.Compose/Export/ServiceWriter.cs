@@ -49,7 +49,8 @@ internal sealed class ServiceWriter(ExportedNames names, IReadOnlySet<string> se
         foreach (Ulimit limit in container.Ulimits)
             limits.Map(limit.Name, new MapWriter().Number("soft", limit.Soft, long.MinValue).Number("hard", limit.Hard, long.MinValue));
         map.Map("ulimits", limits);
-        if (container.HealthCheck is { } check) map.Map("healthcheck", HealthCheckOf(check));
+        if (container.HealthCheck is { } check) map.Map("healthcheck", HealthCheckOf(check, "x-cluster-"));
+        if (container.Readiness is { } readiness) map.Map("x-cluster-readiness", HealthCheckOf(readiness, prefix: ""));
         if (service.LogDriver is { } driver) map.Map("logging", new MapWriter().Text("driver", driver.Name).Pairs("options", driver.Options.Items));
         Privileges(map, container.Privileges);
         if (service.Resources is { SwapBytes: { } swap, Limits.MemoryBytes: var memory })
@@ -106,8 +107,10 @@ internal sealed class ServiceWriter(ExportedNames names, IReadOnlySet<string> se
         .Text("x-cluster-" + PortSyntax.Affinity, port.KeepsClients ? PortSyntax.ClientAffinity : null)
         .Text("x-cluster-" + PortSyntax.Policy, port.IsLocalOnly ? PortSyntax.LocalPolicy : null);
 
-    private static MapWriter HealthCheckOf(HealthCheck check) => new MapWriter()
-        .Texts("test", check.Test)
+    private static MapWriter HealthCheckOf(HealthCheck check, string prefix) => new MapWriter()
+        .Texts("test", NetworkCheck.IsOne(check) ? [] : check.Test)
+        .Text(prefix + "http", check.Test is [NetworkCheck.Http, var target] ? target : null)
+        .Text(prefix + "tcp", check.Test is [NetworkCheck.Tcp, var port] ? port : null)
         .Span("interval", check.Interval)
         .Span("timeout", check.Timeout)
         .Plain("retries", check.Retries?.ToString(CultureInfo.InvariantCulture))

@@ -1,6 +1,6 @@
 namespace Cluster.Compose.Sections;
 
-/// <summary>Reads a service's <c>healthcheck</c>.</summary>
+/// <summary>Reads a service's <c>healthcheck</c> and <c>x-cluster-readiness</c>.</summary>
 internal static class HealthCheckSection
 {
     private const string None = "NONE";
@@ -10,10 +10,9 @@ internal static class HealthCheckSection
         if (!field.IsPresent) return null;
         FieldMap map = field.Map();
         bool isDisabled = map["disable"].Flag() ?? false;
-        Field test = map["test"];
         HealthCheck check = new()
         {
-            Test = Test(test),
+            Test = OneTest(map["test"], map["x-cluster-http"], map["x-cluster-tcp"]),
             Interval = map["interval"].Duration(),
             Timeout = map["timeout"].Duration(),
             Retries = map["retries"].Number(),
@@ -23,6 +22,37 @@ internal static class HealthCheckSection
         map.Done();
         if (isDisabled) return new HealthCheck { Test = [None] };
         return check == new HealthCheck() ? null : check;
+    }
+
+    public static HealthCheck? ReadReadiness(Field field)
+    {
+        if (!field.IsPresent) return null;
+        FieldMap map = field.Map();
+        HealthCheck check = new()
+        {
+            Test = OneTest(map["test"], map["http"], map["tcp"]),
+            Interval = map["interval"].Duration(),
+            Timeout = map["timeout"].Duration(),
+            Retries = map["retries"].Number(),
+        };
+        map.Done();
+        if (check.Test.IsEmpty) field.Error("needs one of the keys test, http and tcp");
+        return check;
+    }
+
+    private static ValueList<string> OneTest(Field command, Field http, Field tcp)
+    {
+        if (Array.FindAll([command, http, tcp], static (Field one) => one.IsPresent) is [_, var second, ..])
+            second.Error("a check is a command, an HTTP request or a TCP connection: give only one");
+        if (http.IsPresent) return NetworkTest(NetworkCheck.Http, http);
+        return tcp.IsPresent ? NetworkTest(NetworkCheck.Tcp, tcp) : Test(command);
+    }
+
+    private static ValueList<string> NetworkTest(string kind, Field target)
+    {
+        ValueList<string> test = [kind, target.Text() ?? ""];
+        if (NetworkCheck.Parse(test).Error is { } error) target.Error(error.Message);
+        return test;
     }
 
     private static ValueList<string> Test(Field field)

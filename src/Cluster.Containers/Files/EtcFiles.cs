@@ -26,7 +26,7 @@ internal sealed class EtcFiles(string directory)
     public string MountPoint(TaskId taskId) => Path.Combine(PathOf(taskId), "root");
 
     /// <summary>Returns the file for a health check's output.</summary>
-    public string CheckOutput(TaskId taskId) => Path.Combine(PathOf(taskId), "health");
+    public string CheckOutput(TaskId taskId, string kind) => Path.Combine(PathOf(taskId), kind);
 
     /// <summary>Returns the path prefix of a process's pipes.</summary>
     public string Pipes(TaskId taskId, string process) => Path.Combine(PathOf(taskId), process);

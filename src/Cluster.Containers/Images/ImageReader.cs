@@ -33,7 +33,10 @@ internal sealed class ImageReader(BlobStore blobs, Architecture architecture)
         if (document.Manifests is not { } manifests) return null;
         if (depth == deepestNesting) throw new ImageFormatException("the image's indexes are nested too deeply");
         DescriptorDocument picked = Platform.Pick(manifests, architecture)
-            ?? throw new ImageFormatException($"{ImageErrors.NoVariant}linux/{Platform.ArchitectureName(architecture)}");
+            ?? throw new ImageFormatException($"{ImageErrors.NoVariant}linux/{Platform.ArchitectureName(architecture)}")
+            {
+                LacksPlatform = true,
+            };
         return Checked(picked, "a manifest");
     }
 

@@ -4,6 +4,7 @@ using Cluster.Containers.Volumes;
 using Cluster.Containers.Wire.Images;
 using Cluster.Containers.Wire.Types;
 using Cluster.Model;
+using Cluster.Model.Health;
 using Cluster.Model.Objects;
 using Cluster.Model.Parsing;
 using Cluster.Model.Volumes;
@@ -260,9 +261,12 @@ internal sealed partial class ImageStore(
         }
         catch (Exception e) when (e is ImageFormatException or RegistryException)
         {
-            throw new RuntimeException($"{ImageErrors.NoImage}{reference} ({e.Message})", IsTemporary: false, e);
+            throw new RuntimeException($"{ImageErrors.NoImage}{reference} ({e.Message})", IsTemporary: false, e) { TaskCause = CauseOf(e) };
         }
     }
+
+    private static TaskCause CauseOf(Exception e) =>
+        e.GetBaseException() is ImageFormatException { LacksPlatform: true } ? TaskCause.NoImageForPlatform : TaskCause.NoImage;
 
     /// <summary>
     /// Returns the layers and configuration for creating a container from the image. Throws if the image is missing.
@@ -281,7 +285,10 @@ internal sealed partial class ImageStore(
         }
         catch (ImageFormatException e)
         {
-            throw new RuntimeException($"the image {reference} cannot be used: {e.Message}", IsTemporary: false, e);
+            throw new RuntimeException($"the image {reference} cannot be used: {e.Message}", IsTemporary: false, e)
+            {
+                TaskCause = e.LacksPlatform ? TaskCause.NoImageForPlatform : TaskCause.Other,
+            };
         }
     }
 

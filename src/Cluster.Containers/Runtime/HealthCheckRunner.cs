@@ -8,15 +8,13 @@ using Status = Cluster.Containers.Wire.Tasks.Status;
 namespace Cluster.Containers.Runtime;
 
 /// <summary>
-/// Runs a health check as an additional process in a container. The process always has the same name, so a crash can
-/// leave at most one per container, which the next check finds and terminates.
+/// Runs a health check as an additional process in a container. The process has the name of its kind, so a crash can
+/// leave at most one of each per container, which the next check finds and terminates.
 /// </summary>
 internal sealed class HealthCheckRunner(
     ContainerdClient client, TaskCalls tasks, EtcFiles files, Cgroups cgroups, AppArmor appArmor, int parallelStarts, TimeProvider timeProvider)
     : IDisposable
 {
-    private const string Name = "health";
-
     /// <summary>
     /// The timeout for creating the process, which does not count towards the check's own timeout. Creation never
     /// returns if the shim or a file server hangs.
@@ -30,10 +28,10 @@ internal sealed class HealthCheckRunner(
 
     public async Task<HealthResult> CheckAsync(TaskId taskId, HealthCheckConfig plan, CancellationToken ct)
     {
-        ExtraProcess process = new(client, tasks, cgroups, timeProvider, taskId, Name);
+        ExtraProcess process = new(client, tasks, cgroups, timeProvider, taskId, plan.Kind);
         (OciProcess first, _) = await process.FirstAsync(ct) ?? throw NotRunning(taskId);
         await appArmor.RestoreAsync(first.ApparmorProfile, ct);
-        using CheckOutput output = new(files.CheckOutput(taskId));
+        using CheckOutput output = new(files.CheckOutput(taskId, plan.Kind));
         int pid;
         try
         {

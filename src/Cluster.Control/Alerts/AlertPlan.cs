@@ -32,6 +32,11 @@ internal sealed class AlertPlan
         }
 
         ObserveProblems();
+        if (view.Cluster is { FeatureLevel: >= FeatureLevels.Fourth })
+        {
+            Escalate();
+        }
+
         ReportStorm(FireWithinLimit());
         foreach (AlertRecord record in _records.Values)
         {
@@ -63,6 +68,24 @@ internal sealed class AlertPlan
                 ? _problems.Exists(id)
                 : _problems.FindRoot(id) is { } problem && IsOfInterest(problem);
             _records[id] = AlertTiming.Observe(_records[id], isPresent, Wait, _now);
+        }
+    }
+
+    /// <summary>Sends a warning again that has become critical. That happens once for each alert, so it needs no limit.</summary>
+    private void Escalate()
+    {
+        foreach (AlertRecord record in _records.Values.ToArray())
+        {
+            if (
+                record.Alert is { IsFiring: true, Content.IsCritical: false } alert
+                && Describe(record.Key.ProblemId) is { IsCritical: true } worse
+            )
+            {
+                _records[record.Key.ProblemId] = record with
+                {
+                    Alert = alert with { Content = worse, IsSent = false, IsEscalated = true },
+                };
+            }
         }
     }
 

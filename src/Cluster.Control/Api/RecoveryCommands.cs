@@ -16,6 +16,7 @@ public static class RecoveryCommands
     public static void KeepOneManager(WorkingTransaction transaction, NodeRecord survivor)
     {
         RestoredRun.Complete(transaction);
+        StackOperations.StackLocks.SuspendAfterRestore(transaction);
         bool isFromBackup = transaction.GetNode(survivor.Id) is null;
         if (isFromBackup) Git.GitSourceCommands.PauseAfterRestore(transaction);
         if (isFromBackup) Alerts.ReceiverCommands.PauseAfterRestore(transaction);

@@ -1,3 +1,5 @@
+using Cluster.Control.Releases;
+
 namespace Cluster.Control.Api;
 
 /// <summary>Keeps the earlier revisions of services and stacks. The history is deleted with its owner.</summary>
@@ -34,8 +36,7 @@ public static class RevisionHistory
         if (before.Revision.Number == after.Revision.Number) return;
         bool isJudged = view.Cluster is { FeatureLevel: >= FeatureLevels.Second }
             && before.Update is { State: UpdateState.Updating or UpdateState.Paused, CompletedAt.IsNone: true }
-            && after.Update is { State: UpdateState.RollbackStarted, Message: var message }
-            && message.StartsWith($"rolled back: {Orchestrator.RequestComparison.Subject}", StringComparison.Ordinal);
+            && after.Update is { State: UpdateState.RollbackStarted, Cause: UpdateCause.Responses };
         Keep(view, isJudged ? Present(before) with { Outcome = after.Update!.Message } : Present(before), writer);
     }
 
@@ -70,8 +71,7 @@ public static class RevisionHistory
     {
         { Gate: { HasFailed: true } gate } => gate.DescribeFailure(),
         { Update: { } update } when update.StartedAt < service.Revision.At => "",
-        { Update: { State: UpdateState.Paused, Message: var message } }
-            when message.StartsWith($"paused: {Orchestrator.RequestComparison.Subject}", StringComparison.Ordinal) => message,
+        { Update: { State: UpdateState.Paused, Cause: UpdateCause.Responses } paused } => paused.Message,
         _ => service.Update?.Warning ?? "",
     };
 }

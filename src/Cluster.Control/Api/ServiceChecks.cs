@@ -28,6 +28,7 @@ internal static class ServiceChecks
         (ServiceSpecValidator.Validate(spec)
             ?? (spec.Container.OneOff is null ? null : OneOffIsFixed(spec))
             ?? SecretVariables(view, spec)
+            ?? Checks(view, spec)
             ?? AddedField.CheckLevel(spec.Container.AddedFields(), view.Cluster?.FeatureLevel ?? FeatureLevels.First)
             ?? Templates(spec.Container)
             ?? CronTimes.Validate(view, spec)
@@ -51,6 +52,11 @@ internal static class ServiceChecks
 
     public static ClusterError OneOffIsFixed(ServiceSpec spec) =>
         ClusterError.Invalid($"{spec.Name} is a one-off task of 'cluster service run': it can only be removed");
+
+    private static ClusterError? Checks(StoreView view, ServiceSpec spec) =>
+        view.Cluster is not { FeatureLevel: >= FeatureLevels.Fourth } && spec.Container.NeedsFourthLevel()
+            ? FeatureLevels.TooLow("a service cannot have a readiness, HTTP or TCP check")
+            : null;
 
     private static ClusterError? SecretVariables(StoreView view, ServiceSpec spec) =>
         view.Cluster is not { FeatureLevel: >= FeatureLevels.Third } && spec.Container.Secrets.Any(static secret => secret.IsVariable)

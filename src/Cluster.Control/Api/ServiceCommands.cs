@@ -1,6 +1,7 @@
 using Cluster.Control.Allocator;
 using Cluster.Control.Orchestrator;
 using Cluster.Control.Routes;
+using Cluster.Control.StackOperations;
 using Cluster.Control.StackSnapshots;
 using Cluster.Control.Volumes;
 using Cluster.Model.Hashing;
@@ -29,7 +30,7 @@ public static class ServiceCommands
     {
         if (transaction.FindServiceByName(spec.Name) is not null)
             return ClusterError.AlreadyExists($"name conflicts with an existing object: service {spec.Name} already exists");
-        if (StackHold.Refuse(transaction, spec) is { } held) return held;
+        if (StackLocks.Refuse(transaction, spec) is { } held) return held;
         ServiceRecord created = new()
         {
             Id = newId(),
@@ -75,7 +76,7 @@ public static class ServiceCommands
         Result<ServiceRecord> found = FindPresent(transaction, id, version);
         if (!found.IsOk) return found;
         ServiceRecord service = found.Value;
-        if (StackHold.Refuse(transaction, spec) is { } joinsHeldStack) return joinsHeldStack;
+        if (StackLocks.Refuse(transaction, spec) is { } joinsHeldStack) return joinsHeldStack;
         if (spec.Name != service.Spec.Name)
             return ClusterError.Unsupported("renaming services is not supported; create a new one and remove this one");
         if (spec.Mode != service.Spec.Mode)
@@ -126,7 +127,8 @@ public static class ServiceCommands
         if (accepted.Error is { } error)
             return error with { Message = $"service {service.Spec.Name} cannot roll back to its previous spec: {error.Message}" };
         ServiceSpec? left = ServiceRevisions.FindReturn(service, previous);
-        return Put(transaction, ServiceRevisions.RollBack(transaction, service, accepted.Value, left, "rolled back on request"));
+        ServiceRecord back = ServiceRevisions.RollBack(transaction, service, accepted.Value, left, "rolled back on request");
+        return Put(transaction, back.Because(transaction, UpdateCause.User));
     }
 
     /// <summary>
@@ -157,9 +159,11 @@ public static class ServiceCommands
     private static Result<ServiceRecord> FindPresent(StoreView view, ServiceId id, ulong version)
     {
         if (view.GetService(id) is not { } service) return Lookup.NotFound("service", id.ToString());
-        if (service.Removing) return ClusterError.FailedPrecondition($"service {service.Spec.Name} is being removed and cannot be changed");
+        if (service.Removing)
+            return ClusterError.FailedPrecondition($"service {service.Spec.Name} is being removed and cannot be changed")
+                .With(ErrorReasons.BeingRemoved);
         if (service.Spec.Container.OneOff is not null) return ServiceChecks.OneOffIsFixed(service.Spec);
-        if (StackHold.Refuse(view, service.Spec) is { } held) return held;
+        if (StackLocks.Refuse(view, service.Spec) is { } held) return held;
         return service.Meta.Version == version ? service : OutOfSequence("service", service.Spec.Name, service.Meta.Version, version);
     }
 

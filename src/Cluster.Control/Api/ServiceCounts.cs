@@ -15,7 +15,7 @@ public readonly record struct ServiceCounts(int Desired, int Running, int Comple
     public static ServiceCounts Of(StoreView view, ServiceRecord service) => Of(view, service, new());
 
     /// <summary>Whether the task counts as running while its node is up.</summary>
-    internal static bool Runs(TaskRecord task) => task is { DesiredState: TaskState.Running, Status.State: TaskState.Running };
+    internal static bool Runs(TaskRecord task) => task.IsReady;
 
     /// <param name="running">Empty; it receives the running tasks.</param>
     internal static ServiceCounts Of(StoreView view, ServiceRecord service, RunningSlots running)

@@ -1,4 +1,6 @@
+using Cluster.Control.Releases;
 using Cluster.Control.Routes;
+using Cluster.Control.StackOperations;
 using Cluster.Control.StackSnapshots;
 using Cluster.Model.Parsing;
 using Cluster.Model.Validation;
@@ -63,9 +65,10 @@ public static class StackCommands
         StackRecord? stack = transaction.FindStackByName(spec.Name);
         if (stack is { Removing: true })
             return ClusterError.FailedPrecondition(
-                $"stack {spec.Name} is still being removed: 'cluster stack rm {spec.Name}' returns when it is gone");
-        if (StackHold.Refuse(stack) is { } held) return held;
+                $"stack {spec.Name} is still being removed: 'cluster stack rm {spec.Name}' returns when it is gone").With(ErrorReasons.BeingRemoved);
+        if (StackLocks.Refuse(stack) is { } held) return held;
         Revision? former = stack is null or { AwaitsFirstDeployment: true } ? null : StackReleases.Close(transaction, stack, transaction.Now);
+        ServiceId[] unfinished = ReleaseTargets.Unfinished(transaction, stack, former);
         Savepoint before = transaction.Mark();
         bool hasWorked = stack is not null && transaction.GetRevision(new(stack.Id.Value, restored)) is { } target && StackReleases.HasWorked(target);
         DeclaredObjects declared = StackDeclarations.Of(transaction, stack);
@@ -93,20 +96,29 @@ public static class StackCommands
             Release = recordsReleases ? release : null,
             Declared = recordsDeclared ? StackDeclarations.After(transaction, declared, spec, leaving) : null,
         };
+        if (recordsDeclared) next = WithTargets(transaction, next, deployer.Changes, unfinished);
+
+        // A release that did not succeed keeps its verdict, so another attempt is a new one even if it changes nothing.
+        bool isRetry = stack?.Release is { State: ReleaseState.Failed or ReleaseState.Superseded };
         bool isUnchanged = deployer.Changes.Count == 0 && !withData;
-        if (stack is not null && isUnchanged && !EndsFailure(transaction, stack, next)) next = stack;
+        if (stack is not null && isUnchanged && !isRetry) next = stack;
         else if (former is not null) RevisionHistory.Keep(transaction, former, new TransactionWriter(transaction));
-        transaction.Put(next with { Leaving = leaving });
-        return new StackDeployment(transaction.FindStackByName(spec.Name)!, deployer.Changes);
+        transaction.Put(next with { Leaving = leaving, OperationFailure = "" });
+        return new StackDeployment(transaction.FindStackByName(spec.Name)!, deployer.Changes) { IsNewRelease = !ReferenceEquals(next, stack) };
     }
 
-    /// <summary>
-    /// After a failed release has rolled back by itself, deploying the old spec changes nothing. It is a new release
-    /// all the same, because the stack no longer counts as failed.
-    /// </summary>
-    private static bool EndsFailure(WorkingTransaction transaction, StackRecord stack, StackRecord next) =>
-        stack.Release is { State: ReleaseState.Failed }
-        && StackReleases.OutcomeOf(transaction, next, transaction.Now).State != ReleaseState.Failed;
+    private static StackRecord WithTargets(
+        WorkingTransaction transaction, StackRecord stack, IReadOnlyList<StackChange> changes, ServiceId[] unfinished)
+    {
+        ServiceRecord[] services = [.. ReleaseTargets.ServicesInFile(transaction, stack)];
+
+        // After a rollback with data, every service starts again.
+        IEnumerable<string> changed = stack.Release!.RestoresData
+            ? services.Select(static service => service.Spec.Name)
+            : changes.Where(static change => change.Member == StackMember.Service).Select(static change => change.Name);
+        ValueList<ReleaseTarget> targets = ReleaseTargets.Select(transaction, services, changed.ToHashSet(StringComparer.Ordinal), unfinished);
+        return stack with { Release = stack.Release with { Origin = ReleaseOrigin.Deployment, Targets = targets } };
+    }
 
     private static ClusterError NoRollbackTarget(StoreView view, StackRecord stack, int revision)
     {
@@ -128,7 +140,7 @@ public static class StackCommands
         if (OutsideUser(transaction, stack.Name) is { } error) return error;
         if (TraefikChecks.Removal(transaction, StackMembers.ServicesOf(transaction, stack.Name)) is { } exposed) return exposed;
         if (stack.DataRollback is not null) StackHold.Release(transaction, stack);
-        if (!stack.Removing) transaction.Put(stack with { Removing = true, DataRollback = null });
+        if (!stack.Removing) transaction.Put(stack with { Removing = true, DataRollback = null, Lock = null });
         foreach (ServiceRecord service in StackMembers.ServicesOf(transaction, stack.Name))
             ServiceCommands.Remove(transaction, service.Id, isWithOthers: true);
         return id;

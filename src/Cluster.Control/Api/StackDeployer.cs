@@ -265,12 +265,16 @@ internal sealed class StackDeployer(WorkingTransaction transaction, StackSpec sp
 /// spec.</param>
 public sealed record StackDeployment(StackRecord Stack, IReadOnlyList<StackChange> Changes)
 {
+    /// <summary>False if the stack keeps its revision.</summary>
+    public bool IsNewRelease { get; init; }
+
     /// <summary>What the isolation of a clone has left out.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 }
 
 public readonly record struct StackChange(StackAction Action, StackMember Member, string Name);
 
+// The names of the values of both enums are stored, in ReleaseChange.
 public enum StackAction { Created, Updated, Removed }
 
 public enum StackMember { Network, Secret, Config, Service, Volume }

@@ -8,7 +8,7 @@ namespace Cluster.Control.Api;
 /// </summary>
 public static class UpdateCommands
 {
-    internal const string AbortedOnRequest = "rolled back: aborted on request";
+    private const string AbortedOnRequest = "rolled back: aborted on request";
 
     public static readonly RequestKind<ServiceRecord> Request =
         ServiceCommands.UpdateRequest with { Operation = "service.steer" };
@@ -19,8 +19,8 @@ public static class UpdateCommands
         Result<ServiceRecord> found = Find(transaction, id, "pause");
         if (found is not { IsOk: true, Value: { Update: { IsGoingOn: true } update } service }) return found;
         UpdateState state = update.State == UpdateState.Updating ? UpdateState.Paused : UpdateState.RollbackPaused;
-        return ServiceCommands.Put(
-            transaction, service with { Update = update with { State = state, Message = UpdateStatus.PausedOnRequest } });
+        ServiceRecord paused = service with { Update = update with { State = state, Message = UpdateStatus.PausedOnRequest } };
+        return ServiceCommands.Put(transaction, paused.Because(transaction, UpdateCause.User));
     }
 
     /// <summary>Resumes a paused update, or ends the pause of a trial's step. Otherwise nothing changes.</summary>
@@ -55,8 +55,8 @@ public static class UpdateCommands
         Result<ServiceSpec> accepted = ServiceChecks.Accept(transaction, previous);
         if (accepted.Error is { } error)
             return error with { Message = $"service {name} cannot roll back to its previous spec: {error.Message}" };
-        return ServiceCommands.Put(
-            transaction, ServiceRevisions.RollBack(transaction, service, accepted.Value, previous: null, AbortedOnRequest));
+        ServiceRecord back = ServiceRevisions.RollBack(transaction, service, accepted.Value, previous: null, AbortedOnRequest);
+        return ServiceCommands.Put(transaction, back.Because(transaction, UpdateCause.User));
     }
 
     private static Result<ServiceRecord> Find(StoreView view, ServiceId id, string verb) => view.GetService(id) switch

@@ -1,12 +1,13 @@
 using Cluster.Control.Api;
 using Cluster.Control.Orchestrator;
+using Cluster.Control.StackOperations;
 using Cluster.Model.Clones;
 using Cluster.Model.Identities;
 
 namespace Cluster.Control.Clones;
 
 /// <summary>
-/// Creates clones in two steps, between which the client fills the volumes. A command that fails writes nothing.
+/// Creates clones in two steps, between which the leader or a drill fills the volumes. A command that fails writes nothing.
 /// </summary>
 public static class CloneCommands
 {
@@ -46,6 +47,27 @@ public static class CloneCommands
 
         transaction.Put(stack with { CloneInfo = trial.Value.Stack.CloneInfo! with { IsStarted = false } });
         return trial.Value with { Stack = transaction.GetStack(stack.Id)! };
+    }
+
+    /// <summary>Creates a clone whose volumes the leader copies, and locks it.</summary>
+    public static Result<ClonePlan> CreateLocked(
+        WorkingTransaction transaction,
+        CloneRequest request,
+        RequestId id,
+        IIdSource ids
+    )
+    {
+        Result<ClonePlan> created = Create(transaction, request, ids);
+        if (!created.IsOk)
+        {
+            return created;
+        }
+
+        StackLock wanted = new(StackOperation.Clone, transaction.Actor, id)
+        {
+            SourceRevision = transaction.FindStackByName(request.Source)!.Revision.Number,
+        };
+        return created.Value with { Stack = StackLocks.Take(transaction, created.Value.Stack, wanted) };
     }
 
     /// <summary>Deploys the services of a clone whose volumes are filled.</summary>
@@ -155,6 +177,7 @@ public static class CloneCommands
         view.FindStackByName(name) switch
         {
             null or { Removing: true } => Lookup.NotFound("stack", name),
+            { DataRollback: not null } restoring => StackLocks.Refuse(restoring)!,
             { CloneInfo: not null } => ClusterError.FailedPrecondition(
                 $"stack {name} is a clone itself: clone the original"
             ),
@@ -193,7 +216,7 @@ public static class CloneCommands
             IsStarted = true,
             ExternalData = [.. info.ExternalData.Union(ExternalVolumesOf(transaction, stack))],
         };
-        transaction.Put(stack with { CloneInfo = info });
+        transaction.Put(stack with { CloneInfo = info, Lock = null });
         Result<StackDeployment> deployed = StackCommands.Deploy(
             transaction,
             source.Value with

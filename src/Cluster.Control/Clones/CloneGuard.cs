@@ -26,11 +26,6 @@ internal static class CloneGuard
             return deploy(spec);
         }
 
-        if (!info.IsStarted)
-        {
-            return NotStarted(clone);
-        }
-
         Result<IsolatedStack> isolated = StackIsolation.Apply(transaction, clone, spec);
         Result<StackDeployment> deployed = isolated.Error ?? deploy(isolated.Value.Spec);
         if (!deployed.IsOk)
@@ -56,11 +51,6 @@ internal static class CloneGuard
         if (clone is null)
         {
             return spec;
-        }
-
-        if (!clone.CloneInfo!.IsStarted)
-        {
-            return NotStarted(clone);
         }
 
         IsolationContext context = new(view, clone, []);
@@ -125,10 +115,4 @@ internal static class CloneGuard
 
     private static ClusterError Refuse(StackRecord clone, string reason) =>
         ClusterError.FailedPrecondition($"stack {clone.Name} is an isolated clone: {reason}");
-
-    private static ClusterError NotStarted(StackRecord clone) =>
-        ClusterError.FailedPrecondition(
-            $"clone {clone.Name} does not have its data yet: if its command was interrupted, "
-                + $"run 'cluster stack rm {clone.Name}' and clone again"
-        );
 }

@@ -43,6 +43,7 @@ public static class NodeStatusUpdates
         if (transaction.Cluster is not { FeatureLevel: >= FeatureLevels.Third })
             description = description with { IdentifiesVolumes = false, HeldVolumes = [], HasMoreVolumes = false, IsPoolNearlyFull = false };
         if (transaction.Cluster is not { FeatureLevel: >= FeatureLevels.Third }) description = description with { Encryption = null };
+        if (transaction.Cluster is not { FeatureLevel: >= FeatureLevels.Fourth }) description = description with { FeatureLevel = 0 };
         if (description.Encryption is { } report) description = description with { Encryption = report with { EncryptingIncarnation = 0 } };
         if (transaction.Cluster is not { FeatureLevel: >= FeatureLevels.Third })
             description = description with { TaskObstacle = "", MissingControllers = [] };
@@ -102,7 +103,7 @@ public static class NodeStatusUpdates
             TunnelKeys = [], Encryption = null, DataPathAddress = default, Attachments = [], SharedVolumes = [], RoutedSubnets = [],
             CopiesVolumes = false, SnapshotLack = "", IdentifiesVolumes = false, HeldVolumes = [], HasMoreVolumes = false,
             CsiDrivers = [], CsiBoot = "", IsPoolNearlyFull = false,
-            TaskObstacle = "", MissingControllers = [],
+            TaskObstacle = "", MissingControllers = [], FeatureLevel = 0,
         };
 
     private static bool IsValid(HeldVolume volume) => !volume.Identity.IsNone && IsFileName(volume.Name) && IsFileName(volume.Snapshot);

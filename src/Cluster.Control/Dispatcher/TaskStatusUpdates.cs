@@ -68,11 +68,15 @@ public static class TaskStatusUpdates
             Since = reported.State == known.State ? known.Since : transaction.Now,
             Message = Cut(reported.Message),
             Error = Cut(reported.Error),
+            StatedCause = transaction.Storable(reported.StatedCause),
             ExitCode = reported.State.IsTerminal() ? reported.ExitCode : null,
             Pid = reported.State.IsTerminal() ? 0 : reported.Pid > 0 ? reported.Pid : known.Pid,
             DrainingSince = reported.State.IsTerminal() || reported.DrainingSince.IsNone ? default
                 : known.DrainingSince.IsNone ? transaction.Now : known.DrainingSince,
         };
+        bool isUnready = next is { State: TaskState.Running, IsReady: false, StatedCause: not TaskCause.Unspecified };
+        ClusterTime unreadySince = known.UnreadySince.IsNone || known.Cause != next.Cause ? transaction.Now : known.UnreadySince;
+        next = next with { UnreadySince = isUnready ? unreadySince : default };
         return next == known ? null : next;
     }
 

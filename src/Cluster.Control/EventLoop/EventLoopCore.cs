@@ -279,7 +279,7 @@ public sealed class EventLoopCore : IReplicatedLog, IHeadObserver
             Body = transaction => (value = command(transaction)).Error,
             Object = () => kind is null ? UInt128.Zero : kind.ObjectOf(value.Value),
             Completion = outcome => _answers.Add(
-                () => answer(outcome, outcome.Repeated ? kind!.Again(Replica.Committed, outcome.Request!.ObjectId) : value)),
+                () => answer(outcome, outcome.Repeated ? kind!.Replay(Replica.Committed, outcome.Request!.ObjectId) : value)),
         });
     }
 

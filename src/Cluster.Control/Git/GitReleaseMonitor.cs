@@ -1,4 +1,5 @@
 using Cluster.Control.Api;
+using Cluster.Control.Releases;
 using Cluster.Model.Git;
 using Cluster.Model.Parsing;
 
@@ -20,8 +21,18 @@ public static class GitReleaseMonitor
             return;
         }
 
+        // The rollback of a failed commit would be refused.
+        if (stack.IsLocked)
+        {
+            return;
+        }
+
         GitSync next = git;
-        if (git.Attempt is { State: GitAttemptState.Deploying } attempt)
+        if (git.Overtaken is { } overtaken)
+        {
+            next = WatchOvertaken(transaction, stack, overtaken, leader, ids);
+        }
+        else if (git.Attempt is { State: GitAttemptState.Deploying } attempt)
         {
             next = Watch(transaction, stack, attempt, leader, ids);
         }
@@ -35,12 +46,58 @@ public static class GitReleaseMonitor
 
         // Read again, because a rollback has written the record.
         stack = transaction.GetStack(id)!;
-        if (next is { Synced: { } synced, Attempt.State: not GitAttemptState.Deploying })
+        if (next is { Synced: { } synced, Overtaken: null, Attempt.State: not GitAttemptState.Deploying })
         {
             next = next with { Drift = GitDrift.Find(transaction, stack, synced) };
         }
 
         transaction.Put(stack with { Git = next });
+    }
+
+    /// <summary>Whether a newer commit may supersede the stack's release now.</summary>
+    internal static bool MayInterrupt(StoreView view, StackRecord stack)
+    {
+        // A job may be a migration although no service waits for it.
+        ServiceRecord[] services = [.. StackMembers.ServicesOf(view, stack.Name)];
+        bool isMigrating = services
+            .SelectMany(service => Orchestrator.Migrations.AwaitedBy(view, service))
+            .Concat(services.Where(static service => service is { Job: not null, Spec.Schedule: null }))
+            .SelectMany(migration => view.TasksOfService(migration.Id))
+            .Any(static task => task.HoldsNode() && task.DesiredState == TaskState.Running);
+        return !isMigrating && !IsInPause(view, stack);
+    }
+
+    /// <summary>The newer commit may fail to build, so the release before it still needs its deadline and its rollback.</summary>
+    private static GitSync WatchOvertaken(
+        WorkingTransaction transaction,
+        StackRecord stack,
+        GitAttempt overtaken,
+        NodeId leader,
+        IIdSource ids
+    )
+    {
+        GitSync git = stack.Git!;
+        if (git.Attempt is { State: GitAttemptState.Preparing } && !MayInterrupt(transaction, stack))
+        {
+            // A later poll finds the newer commit again.
+            return git with { Attempt = overtaken, Overtaken = null };
+        }
+
+        GitSync watched = Watch(
+            transaction,
+            stack with
+            {
+                Git = git with { Attempt = overtaken },
+            },
+            overtaken,
+            leader,
+            ids
+        );
+        return watched with
+        {
+            Attempt = git.Attempt,
+            Overtaken = watched.Attempt is { State: GitAttemptState.Deploying } ? watched.Attempt : null,
+        };
     }
 
     private static GitSync Watch(
@@ -53,10 +110,17 @@ public static class GitReleaseMonitor
     {
         GitSync git = stack.Git!;
         ClusterTime now = transaction.Now;
-        (ReleaseState state, string reason) = OutcomeOf(transaction, stack);
+        (ReleaseState state, string reason) = OutcomeOf(transaction, stack, attempt);
         if (state == ReleaseState.Succeeded)
         {
             return Succeed(git, attempt, now);
+        }
+
+        // A rollback would undo what somebody has just done.
+        if (state == ReleaseState.Superseded || attempt.Revision != stack.Revision.Number)
+        {
+            string why = state == ReleaseState.Failed ? reason : "a manual change has superseded its release";
+            return git with { Attempt = GitSyncCommands.Failed(attempt, why, retryAt: default) };
         }
 
         string? imageError = FindImageError(transaction, stack);
@@ -88,15 +152,19 @@ public static class GitReleaseMonitor
         return Fail(transaction, stack, GitSyncCommands.Failed(attempt, reason, retryAt), ids);
     }
 
-    /// <summary>A stack that a Docker client deployed has no release until a commit changes something.</summary>
-    private static (ReleaseState State, string Reason) OutcomeOf(WorkingTransaction transaction, StackRecord stack)
+    /// <summary>A stack whose services were created one by one has no release until a commit changes something.</summary>
+    private static (ReleaseState State, string Reason) OutcomeOf(
+        WorkingTransaction transaction,
+        StackRecord stack,
+        GitAttempt attempt
+    )
     {
-        if (stack.Release is { } release)
+        if (StackReleases.Find(transaction, stack, attempt.Revision) is { } release)
         {
             return (release.State, release.Reason);
         }
 
-        Orchestrator.ServiceOutcome outcome = StackReleases.OutcomeOf(transaction, stack, transaction.Now);
+        ReleaseVerdict outcome = ReleaseJudge.Judge(transaction, stack, transaction.Now);
         return (outcome.State, outcome.Reason);
     }
 
@@ -117,12 +185,12 @@ public static class GitReleaseMonitor
             return git with { Attempt = failed };
         }
 
-        if (stack.Release is { State: ReleaseState.Deploying } release)
+        if (stack.Release is { State: ReleaseState.Deploying })
         {
             transaction.Put(
                 stack with
                 {
-                    Release = release with { State = ReleaseState.Failed, Reason = failed.Error },
+                    Release = StackReleases.WithVerdict(transaction, stack, new(ReleaseState.Failed, failed.Error)),
                 }
             );
         }
@@ -150,7 +218,7 @@ public static class GitReleaseMonitor
 
     /// <summary>A release that had nothing to roll back to keeps trying, and may still succeed.</summary>
     private static bool HasRecovered(StackRecord stack, GitAttempt attempt) =>
-        stack.Revision.Number == attempt.Revision && stack.Release is { State: ReleaseState.Succeeded };
+        stack.Revision.Number == attempt.Revision + 1 && stack.Release is { Origin: ReleaseOrigin.Recovery };
 
     /// <summary>The pauses of a canary or blue-green update, and a user's pause, do not count against the timeout.</summary>
     private static bool IsInPause(StoreView view, StackRecord stack) =>
@@ -170,8 +238,9 @@ public static class GitReleaseMonitor
     private static string? FindImageError(StoreView view, StackRecord stack) =>
         TasksOf(view, stack)
             .Where(row => row.Task.Status.Since >= stack.Revision.At)
-            .Select(static row => row.Task.Status.Error)
-            .FirstOrDefault(static error => error.Contains(ImageErrors.NoImage, StringComparison.Ordinal));
+            .Select(static row => row.Task.Status)
+            .FirstOrDefault(static status => status.Cause is TaskCause.NoImage or TaskCause.NoImageForPlatform)
+            ?.Error;
 
     private static string DescribeWait(StoreView view, StackRecord stack, string? imageError)
     {
@@ -180,17 +249,15 @@ public static class GitReleaseMonitor
             return $": {imageError}";
         }
 
-        foreach ((ServiceRecord service, TaskRecord task) in TasksOf(view, stack))
-        {
-            if (task.DesiredState <= TaskState.Running && task.Status.State < TaskState.Running)
-            {
-                string detail = task.Status.Error.Length > 0 ? task.Status.Error : task.Status.Message;
-                string state = task.Status.State.ToString().ToLowerInvariant();
-                return $": a task of service {service.Spec.Name} is {state}{(detail.Length > 0 ? $" ({detail})" : "")}";
-            }
-        }
-
-        return "";
+        IEnumerable<string> waits =
+            from target in ReleaseTargets.Of(view, stack)
+            let rollout = ReleaseTargets.RolloutOf(view, target)
+            from slot in rollout?.Slots ?? []
+            where slot.Running != slot.Current && !rollout!.IsDone(slot)
+            let state = slot.Current.Status.State.ToString().ToLowerInvariant()
+            let detail = slot.Fault?.Describe() ?? slot.Current.Status.Message
+            select $": a task of service {target.Name} is {state}{(detail.Length > 0 ? $" ({detail})" : "")}";
+        return waits.FirstOrDefault("");
     }
 
     private static IEnumerable<(ServiceRecord Service, TaskRecord Task)> TasksOf(StoreView view, StackRecord stack) =>

@@ -30,6 +30,11 @@ public static class GitSourceCommands
             return FeatureLevels.TooLow("stacks cannot follow Git");
         }
 
+        if (source.TakesSnapshots && transaction.Cluster is not { FeatureLevel: >= FeatureLevels.Fourth })
+        {
+            return FeatureLevels.TooLow("--snapshot cannot be used with --git");
+        }
+
         ClusterError? error = StackSpecValidator.Name(name)
             ?? GitSourceValidator.Validate(source)
             ?? CheckSecret(transaction, "--git-secret", source.Secret)
@@ -164,7 +169,12 @@ public static class GitSourceCommands
                 git = git with { Attempt = attempt with { State = GitAttemptState.Cancelled, Content = null } };
             }
 
-            transaction.Put(stack with { Git = Paused(git, "after a restore from a backup") });
+            transaction.Put(
+                stack with
+                {
+                    Git = Paused(git with { Overtaken = null }, "after a restore from a backup"),
+                }
+            );
         }
     }
 

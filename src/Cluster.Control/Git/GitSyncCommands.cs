@@ -20,16 +20,30 @@ public static class GitSyncCommands
     private static readonly TimeSpan MaxRetryDelay = TimeSpan.FromMinutes(10);
 
     /// <summary>
-    /// Whether the remote is polled. A release is never interrupted, since it may be running a migration: the newest
-    /// commit follows when it has an outcome.
+    /// Whether the remote is polled. A newer commit supersedes a release that has no verdict yet, unless that is in a
+    /// pause or runs a migration.
     /// </summary>
-    public static bool MayPoll(StackRecord stack) =>
-        stack
-            is { Removing: false, Git: { IsPaused: false, Attempt: null or { State: not GitAttemptState.Deploying } } };
+    public static bool MayPoll(StoreView view, StackRecord stack)
+    {
+        if (stack is not { Removing: false, Git: { IsPaused: false } git })
+        {
+            return false;
+        }
+
+        return git.Attempt is not { State: GitAttemptState.Deploying }
+            || (
+                view.Cluster is { FeatureLevel: >= FeatureLevels.Fourth } && GitReleaseMonitor.MayInterrupt(view, stack)
+            );
+    }
 
     /// <summary>Whether a user's request, an interrupted build or a retry waits for the next poll.</summary>
     public static bool IsDue(GitSync git, ClusterTime now)
     {
+        if (git.Attempt is { State: GitAttemptState.Deploying })
+        {
+            return false;
+        }
+
         if (git.Attempt is not { } attempt || git.Request > attempt.Request)
         {
             return true;
@@ -72,7 +86,11 @@ public static class GitSyncCommands
         }
         else if (begins)
         {
-            next = next with { Attempt = NextAttempt(git, transaction.NextVersion, commit, manager) };
+            next = next with
+            {
+                Attempt = NextAttempt(git, transaction.NextVersion, commit, manager),
+                Overtaken = git.Attempt is { State: GitAttemptState.Deploying } ? git.Attempt : git.Overtaken,
+            };
         }
 
         transaction.Put(stack with { Git = next });
@@ -140,6 +158,15 @@ public static class GitSyncCommands
             return ClusterError.FailedPrecondition($"stack {spec.Name} was not deployed: this sync was cancelled");
         }
 
+        if (git.Overtaken is not null && !GitReleaseMonitor.MayInterrupt(transaction, before))
+        {
+            return ClusterError
+                .FailedPrecondition(
+                    $"stack {spec.Name} was not deployed: the commit before is paused or runs a migration"
+                )
+                .With(ErrorReasons.NotYet);
+        }
+
         if (!git.Source.AllowsHostAccess && HostAccess.Check(spec) is { } refused)
         {
             return refused;
@@ -156,11 +183,11 @@ public static class GitSyncCommands
         {
             State = GitAttemptState.Deploying,
             Revision = stack.Revision.Number,
-            MadeRevision = stack.Revision.Number != before.Revision.Number,
+            MadeRevision = deployed.Value.IsNewRelease || git.Overtaken is { MadeRevision: true },
             Deadline = transaction.Now + git.Source.DeployTimeout,
             Content = GitDrift.Capture(transaction, spec, attempt.Commit),
         };
-        transaction.Put(stack with { Git = git with { Attempt = next } });
+        transaction.Put(stack with { Git = git with { Attempt = next, Overtaken = null } });
         return deployed.Value with { Stack = transaction.GetStack(stack.Id)! };
     }
 
@@ -200,7 +227,7 @@ public static class GitSyncCommands
         }
 
         // A request to prune lasts until a commit has an outcome.
-        return last.State == GitAttemptState.Preparing ? next with { Prunes = last.Prunes } : next;
+        return last.IsActive ? next with { Prunes = last.Prunes } : next;
     }
 
     private static bool IsRepeat(GitSync git, string commit) =>
@@ -209,7 +236,7 @@ public static class GitSyncCommands
     /// <summary>Returns the stack if no user has changed its source or made a request since the poll began.</summary>
     private static StackRecord? FindUnchanged(StoreView view, StackRecord polled)
     {
-        if (view.GetStack(polled.Id) is not { Git: { } git } stack || !MayPoll(stack))
+        if (view.GetStack(polled.Id) is not { Git: { } git } stack || !MayPoll(view, stack))
         {
             return null;
         }

@@ -16,7 +16,7 @@ internal static class ImportedMounts
             Services = [.. stack.Services.Select(service => Keep(view, stack.Name, service))],
         };
 
-    private static ServiceSpec Keep(StoreView view, string stack, ServiceSpec service)
+    public static ServiceSpec Keep(StoreView view, string stack, ServiceSpec service)
     {
         if (view.FindServiceByName(service.Name) is not { } present || !StackMembers.IsOf(stack, present.Spec.Labels))
         {
@@ -41,5 +41,5 @@ internal static class ImportedMounts
         return service;
     }
 
-    private static bool IsImported(Mount mount) => mount.VolumeLabels.Get(AnonymousVolume.ImportedLabel) is not null;
+    public static bool IsImported(Mount mount) => mount.VolumeLabels.Get(AnonymousVolume.ImportedLabel) is not null;
 }

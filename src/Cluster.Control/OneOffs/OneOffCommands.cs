@@ -158,6 +158,7 @@ public static class OneOffCommands
             OpenStdin = true,
             Init = request.OmitsInit ? false : container.Init,
             HealthCheck = new HealthCheck { Test = ["NONE"] },
+            Readiness = null,
             DrainPeriod = TimeSpan.Zero,
 
             // DNS resolves a host name, and labels can make a container a CSI driver or the target of a route.

@@ -34,7 +34,7 @@ internal static class Dependencies
         {
             DependencyCondition.Completed => IsComplete(view, service, slots.Taken),
             DependencyCondition.Started => slots.Taken.Any(task => IsSoFar(service, task, TaskState.Starting)),
-            _ => slots.Taken.Any(task => IsSoFar(service, task, TaskState.Running)),
+            _ => slots.Taken.Any(task => IsSoFar(service, task, TaskState.Running) && (task.Status.IsReady || !task.IsLive())),
         };
     }
 

@@ -58,6 +58,7 @@ internal sealed class DependencyGateLoop : IControlLoop
         change switch
         {
             { Before: TaskRecord before, After: TaskRecord after } => before.DesiredState != after.DesiredState
+                || before.IsReady != after.IsReady
                 || (before.Status.State != after.Status.State && after.Status.State >= TaskState.Starting),
             { Before: NodeRecord before, After: NodeRecord after } => !NodeFacts.AreSame(before, after),
             _ => change.Table is Table.Services or Table.Tasks or Table.Nodes,

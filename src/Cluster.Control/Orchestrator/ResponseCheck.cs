@@ -53,7 +53,7 @@ internal sealed class ResponseCheck(ServiceRecord updated, ClusterTime since)
 
     /// <summary>Whether routes lead to the task now, so that its responses say something about its version.</summary>
     public static bool Serves(ServiceRecord service, TaskRecord task) =>
-        task.IsCurrent() && task.Status.State == TaskState.Running && TaskTraffic.Of(service, task).TakesRequests;
+        task.IsCurrent() && task.Status.IsReady && TaskTraffic.Of(service, task).TakesRequests;
 
     /// <summary>Adds the requests that a task has had since the last look.</summary>
     public void Count(StoreView view, TaskRecord task, RequestCounts added)

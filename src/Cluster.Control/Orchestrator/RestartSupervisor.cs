@@ -249,7 +249,7 @@ internal sealed class RestartSupervisor(ControlLoopCaches caches) : IControlLoop
     {
         { Table: Table.Services } => true,
         { Table: Table.Nodes } => change is not { Before: NodeRecord was, After: NodeRecord node } || was.IsAvailable() != node.IsAvailable(),
-        { Before: TaskRecord before, After: TaskRecord after } => before.DesiredState != after.DesiredState
+        { Before: TaskRecord before, After: TaskRecord after } => before.DesiredState != after.DesiredState || before.IsReady != after.IsReady
             || (before.Status.State != after.Status.State && after.Status.State is >= TaskState.Starting and <= TaskState.Complete),
         { Table: Table.Tasks, After: null } => true,
         _ => false,

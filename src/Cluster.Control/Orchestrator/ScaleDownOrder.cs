@@ -31,5 +31,5 @@ internal static class ScaleDownOrder
             .Select(static o => o.Slot)];
     }
 
-    private static bool Runs(TaskRecord task) => task.IsCurrent() && task.Status.State == TaskState.Running;
+    private static bool Runs(TaskRecord task) => task.IsCurrent() && task.Status.IsReady;
 }

@@ -114,7 +114,7 @@ internal static class ServiceRevisions
             Update = Begin(
                 transaction, wasRolledBack ? UpdateState.RollbackStarted : UpdateState.Updating,
                 wasRolledBack ? service.Update!.Message : "moves tasks whose nodes no longer meet the placement constraints")
-                with { CompletedAt = transaction.Now },
+                with { CompletedAt = transaction.Now, StatedCause = wasRolledBack ? service.Update!.StatedCause : default },
         };
     }
 

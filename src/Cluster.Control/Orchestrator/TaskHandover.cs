@@ -25,7 +25,7 @@ internal static class TaskHandover
         again = null;
         if (!next.HoldsNode() || view.GetNode(next.NodeId) is not { Status.State: not NodeState.Down }) return false;
         if (policy.Order == UpdateOrder.StopFirst && next.Status.State >= TaskState.Ready) return true;
-        if (next is not { DesiredState: TaskState.Running, Status.State: TaskState.Running }) return false;
+        if (!next.IsReady) return false;
         ClusterTime proved = next.Status.Since + (HasAnswered(view, next) ? TimeSpan.Zero : TrialOf(policy));
         if (now < proved) again = proved;
         return again is null;
@@ -104,7 +104,7 @@ internal static class TaskHandover
     /// Whether the task has passed a health check, or its node has waited for it to listen on its ports.
     /// </summary>
     private static bool HasAnswered(StoreView view, TaskRecord task) =>
-        task.Status.Message == Model.Objects.TaskStatus.Healthy || view.GetTemplate(task.Template) is { Ports.IsEmpty: false };
+        task.Status.Cause == TaskCause.Healthy || view.GetTemplate(task.Template) is { Ports.IsEmpty: false };
 
     /// <summary>
     /// The trial is the update's monitor period, capped: a long monitor period should not run both tasks for that long.

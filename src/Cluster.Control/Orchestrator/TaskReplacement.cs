@@ -34,6 +34,13 @@ internal static class TaskReplacement
             return null;
         }
 
+        if (ended.Status.Cause == TaskCause.Fenced)
+        {
+            // The program has not failed, so this is neither an attempt nor an exit of a crash loop.
+            isOver = !AwayFromNode(service, ended, waitForEnd, $"restart of {ended.Id}", context);
+            return null;
+        }
+
         SlotKey slot = WorkQueue.SlotOf(ended);
         RestartHistory? history = view.GetRestartHistory(slot);
         if (!RestartPolicyRules.HasAttemptsLeft(policy, history, context.Now))

@@ -32,6 +32,7 @@ internal static class UpdateFailureRules
     /// <param name="task">The task before the change.</param>
     public static void NoteEnd(WorkingTransaction transaction, TaskRecord task, TaskStatus end)
     {
+        if (end.Cause == TaskCause.Fenced) return;
         bool isFirst = task.IsCurrent() && (task.StartAfter.IsNone || SlotChanges.IsFirst(transaction, task));
         if (transaction.GetService(task.ServiceId) is not { Removing: false, Update: { } update } service
             || (task.Template != service.Template && !task.IsPrePull()))
@@ -72,7 +73,8 @@ internal static class UpdateFailureRules
     /// down.</param>
     public static ClusterTime DeadlineOf(UpdateSlot slot, UpdateStatus update, TimeSpan timeout, ClusterTime isHeardBy)
     {
-        ClusterTime wanted = Later(slot.New!.Meta.CreatedAt, update.StartedAt);
+        // A task that has stopped being ready gets the whole time again.
+        ClusterTime wanted = Later(Later(slot.New!.Meta.CreatedAt, slot.New.Status.UnreadySince), update.StartedAt);
         ClusterTime possible = Later(slot.NodeIsUpSince, EndOfDrain(slot));
         return Later(Later(wanted, possible) + timeout, isHeardBy);
     }

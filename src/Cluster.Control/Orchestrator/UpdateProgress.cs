@@ -55,7 +55,7 @@ internal sealed class UpdateProgress
             if (runs(task) && slot.Old is not null) isQuiet = false;
             if (!task.StartAfter.IsNone && (!SlotChanges.IsFirst(view, task) || TaskReplacement.HasNoPlace(task)))
                 continue;
-            if (runs(task))
+            if (runs(task) && task.IsReady)
             {
                 // A new task next to an old one has not yet proved that it works.
                 if (progress.IsBefore(task.Status.Since + policy.Delay, context) || slot.Old is not null) open++;
@@ -97,7 +97,7 @@ internal sealed class UpdateProgress
         _outdated.Clear();
         _outdated.AddRange(bySlot.Where(static slot => slot.Old is { } old && TaskReplacement.HasNoPlace(old)));
         _outdated.AddRange(bySlot.Where(slot => !runs(slot.Old) && !(slot.Old is { } old && TaskReplacement.HasNoPlace(old))));
-        _outdated.AddRange(bySlot.Where(slot => runs(slot.Old)));
+        _outdated.AddRange(bySlot.Where(slot => runs(slot.Old)).OrderBy(static slot => slot.Old!.IsReady));
     }
 
     /// <summary>Whether the time is in the future. If so, it is also noted as a time to check again.</summary>

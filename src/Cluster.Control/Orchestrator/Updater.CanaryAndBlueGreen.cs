@@ -83,17 +83,14 @@ internal sealed partial class Updater
         UpdateStatus update = service.Update!;
         UpdatePolicy policy = UpdateFailureRules.PolicyOf(service);
         if (update.Failures > policy.MaxFailureRatio * _slots.Slots.Count && (update.IsGoingOn || trial.Share > 0))
-        {
-            string reason = update.Message.Replace("paused: ", "", StringComparison.Ordinal)
-                .Replace($"{UpdateStatus.PausedOnRequest}: ", "", StringComparison.Ordinal);
-            return Fail(transaction, service, goesBack: true, reason, context);
-        }
-
+            return Fail(transaction, service, goesBack: true, update.Detail, context);
         if (_slots.Slots.All(static slot => slot.Old is null)) return Put(service, EndOfTrial(update), context);
         if (Balance(trial) is var balanced && balanced != trial) return Put(service, balanced, context);
         if (update.IsPaused) return true;
         if (trial.IsReached && context.Now >= EndOfPause(service, trial))
         {
+            if (_slots.Slots.FirstOrDefault(slot => Runs(slot.New) && !slot.New!.IsReady) is { New: not null } unready)
+                return AwaitReadiness(transaction, service, unready, context);
             if (ResponsesOf(service)?.HoldsNextStep(service, context.Now) == true) return AwaitResponses(service, context);
             int next = trial.Strategy == UpdateStrategy.Canary
                 ? policy.StepsOrDefault().First(step => step > trial.Share)
@@ -105,6 +102,16 @@ internal sealed partial class Updater
 
         if (trial.IsReached) LookAgain(service.Id, EndOfPause(service, trial));
         return StartNew(transaction, service, trial, policy, context);
+    }
+
+    /// <summary>Holds the next step for a new task that is no longer ready.</summary>
+    private bool? AwaitReadiness(WorkingTransaction transaction, ServiceRecord service, UpdateSlot slot, ReconcileContext context)
+    {
+        TimeSpan timeout = UpdateFailureRules.TimeoutFor(transaction, slot, service, context.Options);
+        ClusterTime deadline = UpdateFailureRules.DeadlineOf(slot, service.Update!, timeout, _isHeardBy);
+        if (context.Now >= deadline) return Fail(transaction, service, goesBack: true, Late(service, slot.New!, timeout), context);
+        LookAgain(service.Id, deadline);
+        return true;
     }
 
     private ClusterTime EndOfPause(ServiceRecord service, UpdateTrial trial)
@@ -136,7 +143,7 @@ internal sealed partial class Updater
     /// <summary>Adapts the traffic to the tasks that run now.</summary>
     private UpdateTrial Balance(UpdateTrial trial)
     {
-        int running = _slots.Slots.Count(slot => Runs(slot.New));
+        int running = _slots.Slots.Count(slot => Runs(slot.New) && slot.New!.IsReady);
         int[] old = [.. _slots.Slots.Where(slot => Runs(slot.Old)).Select(static slot => slot.Number)];
 
         // All new tasks are lost with their nodes. The old ones serve until there are others.

@@ -101,7 +101,7 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
     /// Whether the task became ready, running, terminal or unschedulable. Intermediate steps are ignored.
     /// </summary>
     private static bool IsNews(TaskRecord? before, TaskRecord? after) =>
-        before is null || after is null || before.DesiredState != after.DesiredState
+        before is null || after is null || before.DesiredState != after.DesiredState || before.IsReady != after.IsReady
         || (before.Status.State != after.Status.State && after.Status.State >= TaskState.Ready)
         || (before.Status.State <= TaskState.Pending && before.Status.Error != after.Status.Error);
 
@@ -128,12 +128,12 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
         if (!update.Withdrawn.IsNone) return Withdraw(transaction, service, context);
         bool wantsRollback = service.Spec.Update.FailureAction == UpdateFailureAction.Rollback;
         if (update.State == UpdateState.Updating && service.Gate is { HasFailed: true } gate)
-            return Fail(transaction, service, wantsRollback && !gate.Previous.IsNone, gate.DescribeFailure(), context);
+            return Fail(transaction, service, wantsRollback && !gate.Previous.IsNone, gate.DescribeFailure(), context, UpdateCause.Dependency);
         if (FindFault(transaction, service, context) is { } fault)
-            return Fail(transaction, service, goesBack: true, fault, context);
+            return Fail(transaction, service, goesBack: true, fault, context, UpdateCause.Responses);
         ResponseCheck? responses = ResponsesOf(service);
         if (responses?.Look(transaction, service, context.Load.Of(service.Id), context.Now) is { } broken)
-            return Fail(transaction, service, wantsRollback || update.Trial is not null, broken, context);
+            return Fail(transaction, service, wantsRollback || update.Trial is not null, broken, context, UpdateCause.Responses);
         if (responses is not null && responses.BaselineStatus != update.BaselineStatus)
             return Put(service, update with { BaselineStatus = responses.BaselineStatus }, context);
         if (update.Trial is { } trial) return Try(transaction, service, trial, context);
@@ -162,7 +162,7 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
         // Without tasks nothing is outdated, but the new version has not shown yet that it works.
         if (update.State == UpdateState.Updating && (service.Gate is not null || ScalingRules.NeedsTestTask(service))) return true;
         if (responses?.HoldsCompletion(service, context.Now) == true) return AwaitResponses(service, context);
-        if (responses?.FindOutage() is { } outage) return Pause(service, outage, context);
+        if (responses?.FindOutage() is { } outage) return Pause(service, outage, context, UpdateCause.Responses);
         if (GlobalOrchestrator.KeepsUnwanted(service) && _slots.Slots.Any(static slot => slot.IsUnwanted)
             && _slots.Slots.All(static slot => slot.IsAway))
         {
@@ -303,11 +303,13 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
     }
 
     private static string Late(ServiceRecord service, TaskRecord task, TimeSpan timeout) =>
-        $"task {TaskName.Short(service.Spec.Name, task.Slot, task.SlotNode)} did not start running within "
+        $"task {TaskName.Short(service.Spec.Name, task.Slot, task.SlotNode)} did not "
+            + $"{(task.Status.Cause == TaskCause.NotReady ? "become ready" : "start running")} within "
             + GoDuration.Format(timeout) + (task.Status.Error.Length > 0 ? $": {task.Status.Error}" : "");
 
     private static bool? Fail(
-        WorkingTransaction transaction, ServiceRecord service, bool goesBack, string reason, ReconcileContext context)
+        WorkingTransaction transaction, ServiceRecord service, bool goesBack, string reason, ReconcileContext context,
+        UpdateCause cause = UpdateCause.Tasks)
     {
         UpdateStatus update = service.Update!;
         if (goesBack && update is { State: UpdateState.Updating, IsCatchingUp: false } or { Trial: not null }
@@ -318,7 +320,10 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
             Result<ServiceSpec> spec = ServiceBinding.Bind(transaction, previous);
             Result<ServiceRecord> back = spec.Error is { } missing ? missing
                 : ServiceEndpoints.Allocate(
-                    transaction, ServiceRevisions.RollBack(transaction, service, spec.Value, previous: null, $"rolled back: {reason}"), context);
+                    transaction,
+                    ServiceRevisions.RollBack(transaction, service, spec.Value, previous: null, $"rolled back: {reason}")
+                        .Because(transaction, cause, cause == UpdateCause.Dependency ? service.Gate!.Dependency : ""),
+                    context);
             if (back.IsOk)
             {
                 if (transaction.GetTemplate(back.Value.Template) is null) context.Put(TaskTemplates.From(spec.Value));
@@ -330,21 +335,19 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
             reason = $"{reason}; it cannot be rolled back: {back.Error!.Message}";
         }
 
-        return Pause(service, reason, context);
+        return Pause(service, reason, context, cause);
     }
 
     /// <returns>Always null, for a second look: a paused update ends the tasks that it has only prepared.</returns>
-    private static bool? Pause(ServiceRecord service, string reason, ReconcileContext context)
+    private static bool? Pause(ServiceRecord service, string reason, ReconcileContext context, UpdateCause cause = UpdateCause.Tasks)
     {
         UpdateState state =
             service.Update!.State == UpdateState.RollbackStarted ? UpdateState.RollbackPaused : UpdateState.Paused;
 
         // A failed trial that cannot be rolled back at least loses its traffic.
         UpdateTrial? trial = service.Update.Trial is { } failed ? failed with { Share = 0, ReachedAt = default } : null;
-        context.Put(service, service with
-        {
-            Update = service.Update with { State = state, Message = $"paused: {reason}", Trial = trial },
-        });
+        ServiceRecord paused = service with { Update = service.Update with { State = state, Message = $"paused: {reason}", Trial = trial } };
+        context.Put(service, paused.Because(context.View, cause));
         return null;
     }
 

@@ -11,9 +11,6 @@ internal static class CrashRules
     /// <summary>A task has recovered after twice the time between its predecessors' exits, but no sooner than this.</summary>
     private static readonly TimeSpan ShortestRecovery = TimeSpan.FromMinutes(1);
 
-    /// <summary>A program that succeeds and is restarted this rarely is meant to work that way.</summary>
-    private static readonly TimeSpan ShortestCycle = TimeSpan.FromMinutes(1);
-
     /// <summary>Leaves the updater time to report the failed update, which is the better description.</summary>
     private static readonly TimeSpan UpdateGrace = TimeSpan.FromSeconds(10);
 
@@ -36,7 +33,7 @@ internal static class CrashRules
 
         string name = service.Spec.Name;
         long limit = service.Spec.Resources.Limits.MemoryBytes;
-        bool isAtLimit = limit > 0 && killed.Status.Error.Contains(TaskStatus.OutOfMemory, StringComparison.Ordinal);
+        bool isAtLimit = limit > 0 && killed.Status.Cause == TaskCause.OutOfMemory;
         string reason = isAtLimit
             ? $"the kernel killed it at its limit of {ByteSize.Format(limit)}"
             : "the kernel killed it because its node had no memory left; --reserve-memory finds a node with enough";
@@ -96,21 +93,15 @@ internal static class CrashRules
     private static bool IsLooping(SlotHealth slot, ClusterTime now)
     {
         TaskRecord task = slot.Newest;
-        TimeSpan cycle = (task.Meta.CreatedAt - task.FirstEndedAt) / (task.EndedBefore - 1);
-        bool isCrash = slot.LastEnded?.Status.State switch
-        {
-            TaskState.Failed => true,
 
-            // Such a task has never started, and is a missing replica.
-            TaskState.Rejected => false,
-            _ => cycle < ShortestCycle,
-        };
+        // A rejected task has never started, and is a missing replica.
+        bool isCrash = slot.LastEnded?.Status.State != TaskState.Rejected;
         if (!isCrash || slot.Running != task)
         {
             return isCrash;
         }
 
-        long recovery = Math.Clamp(2 * cycle.Ticks, ShortestRecovery.Ticks, RestartPolicyRules.LongRun.Ticks);
+        long recovery = Math.Clamp(2 * slot.Cycle.Ticks, ShortestRecovery.Ticks, RestartPolicyRules.LongRun.Ticks);
         return (now - task.Status.Since).Ticks < recovery;
     }
 }

@@ -1,4 +1,5 @@
 using Cluster.Control.Api;
+using Cluster.Control.StackOperations;
 using Cluster.Model.Problems;
 
 namespace Cluster.Control.Problems;
@@ -6,8 +7,6 @@ namespace Cluster.Control.Problems;
 /// <summary>Finds updates that have stopped or were rolled back by themselves, and Git stacks that do not sync.</summary>
 internal static class DeployRules
 {
-    private const string RolledBack = "rolled back: ";
-
     /// <summary>Covers a short outage of the Git server.</summary>
     private static readonly TimeSpan PollGrace = TimeSpan.FromMinutes(5);
 
@@ -23,15 +22,11 @@ internal static class DeployRules
         else if (service.Update is { IsPaused: true, IsPausedOnRequest: false } paused)
         {
             string what = paused.IsRollback ? "rollback" : "update";
-            string reason = paused.Message.StartsWith("paused: ", StringComparison.Ordinal)
-                ? paused.Message["paused: ".Length..]
-                : paused.Message;
-            symptom = Describe(service, $"the {what} of service {name} has failed and is paused", reason);
+            symptom = Describe(service, $"the {what} of service {name} has failed and is paused", paused.Detail);
         }
         else if (IsRecentlyRolledBack(situation, service))
         {
-            string reason = service.Update!.Message[RolledBack.Length..];
-            symptom = Describe(service, $"the update of service {name} was rolled back", reason);
+            symptom = Describe(service, $"the update of service {name} was rolled back", service.Update!.Detail);
         }
         else
         {
@@ -53,18 +48,38 @@ internal static class DeployRules
             ? [facts.IdOf(ProblemKinds.DeployFailed)]
             : [];
 
-    public static IEnumerable<Symptom> FindHeldStacks(Situation situation) =>
-        from stack in situation.View.Stacks
-        where stack.DataRollback is not null
-        let subject = new ProblemSubject(ProblemSubject.Stack, stack.Id.ToString(), stack.Name)
-        select Symptom
-            .Of(ProblemKinds.DeployFailed, subject, stack.Name)
-            .Critical()
-            .Says(
-                $"stack {stack.Name} is stopped",
-                $"its rollback with data to revision {stack.DataRollback!.Target.Revision} has not ended",
-                $"cluster explain {stack.Name}"
-            );
+    /// <summary>Finds stacks that are stopped for a rollback with data, and operations that the leader has given up.</summary>
+    public static IEnumerable<Symptom> FindOperations(Situation situation)
+    {
+        foreach (StackRecord stack in situation.View.Stacks.Where(static stack => !stack.Removing))
+        {
+            ProblemSubject subject = new(ProblemSubject.Stack, stack.Id.ToString(), stack.Name);
+            Symptom symptom = Symptom.Of(ProblemKinds.DeployFailed, subject, stack.Name);
+            string explain = $"cluster explain {stack.Name}";
+            bool hasFailed = stack.OperationFailure.Length > 0;
+            if (stack.DataRollback is { } rollback)
+            {
+                bool isInProgress =
+                    !hasFailed && (stack.Lock is not null || StackLocks.MayBeAbandoned(situation.View, stack));
+                string reason = hasFailed
+                    ? stack.OperationFailure
+                    : $"its rollback with data to revision {rollback.Target.Revision} has not ended";
+                yield return symptom
+                    .Critical(!isInProgress || IsOverdue(stack))
+                    .Says($"stack {stack.Name} is stopped", reason, explain) with
+                {
+                    Grace = isInProgress ? situation.Limits.MaintenanceTimeout : TimeSpan.Zero,
+                };
+            }
+            else if (hasFailed && situation.Now - stack.Meta.UpdatedAt < situation.Limits.EventDuration)
+            {
+                yield return symptom.Says($"stack {stack.Name} stays at its revision", stack.OperationFailure, explain);
+            }
+        }
+
+        bool IsOverdue(StackRecord stack) =>
+            situation.Known(ProblemKinds.DeployFailed, stack.Id) is { IsExpected: false };
+    }
 
     public static IEnumerable<Symptom> FindGitFailures(Situation situation)
     {
@@ -104,9 +119,7 @@ internal static class DeployRules
             return false;
         }
 
-        bool isAutomatic =
-            update.Message.StartsWith(RolledBack, StringComparison.Ordinal)
-            && update.Message != UpdateCommands.AbortedOnRequest;
+        bool isAutomatic = update.Cause is not (UpdateCause.None or UpdateCause.User);
 
         // Moving tasks starts the rollback again, but makes no revision.
         ClusterTime at =

@@ -74,6 +74,12 @@ internal static class JobRules
             return $"its task keeps failing: {CrashRules.DescribeEnd(slot.LastEnded)}";
         }
 
+        // An earlier failure that is still a problem is kept. One that a rollback has settled does not return.
+        if (job.Present is { State: JobRunState.Running } && facts.Service.Spec.Schedule is null)
+        {
+            return null;
+        }
+
         if (job.IsFailing() && DrillResult.Of(facts.Service, job.LastFailure()) is { Error.Length: > 0 } drill)
         {
             return drill.Error;

@@ -58,7 +58,17 @@ internal sealed class ProblemLedger(IEnumerable<ProblemRecord> stored)
     private static ClusterTime FindEndOfGrace(Symptom symptom, ProblemRecord? known, ClusterTime now)
     {
         ClusterTime until = (known?.Since ?? now) + symptom.Grace;
-        if (known is not null)
+        if (
+            known is { Severity: ProblemSeverity.Warning, CausedBy: "" }
+            && symptom.Problem.Severity == ProblemSeverity.Critical
+        )
+        {
+            // It has become worse, so the time that the milder condition was granted does not apply.
+            ClusterTime fresh = now + symptom.Grace;
+            ClusterTime granted = known.ExpectedUntil < fresh ? known.ExpectedUntil : fresh;
+            until = granted > until ? granted : until;
+        }
+        else if (known is not null)
         {
             // When the reason to expect it is gone, the condition still needs a moment to end.
             ClusterTime recovered = now + RecoveryTime;

@@ -112,7 +112,7 @@ public sealed class ProblemLoop(StoreView start)
             .. OfServices(ReplicaRules.Find),
             .. OfServices(JobRules.FindOverdue),
             .. OfServices(RequestRules.Find),
-            .. DeployRules.FindHeldStacks(situation),
+            .. DeployRules.FindOperations(situation),
             .. DeployRules.FindGitFailures(situation),
         ];
     }

@@ -96,7 +96,7 @@ public sealed class ProblemSignals
 public sealed record NodeSample(NodeId Node, double DiskShare, double CpuShare, IReadOnlyList<RequestSample> Requests);
 
 /// <param name="Service">The service's name.</param>
-/// <param name="Failed">The responses with 5xx, and the connections that found no task.</param>
+/// <param name="Failed">The responses with 5xx, the requests that timed out, and the connections that found no task.</param>
 public sealed record RequestSample(string Service, long Total, long Failed);
 
 /// <summary>A member of Raft.</summary>

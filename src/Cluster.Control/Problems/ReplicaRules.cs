@@ -8,7 +8,7 @@ namespace Cluster.Control.Problems;
 /// <summary>Finds services that run fewer tasks than they want, and jobs that get no node.</summary>
 internal static class ReplicaRules
 {
-    /// <summary>For a task that gets no node, is rejected, or is not restarted.</summary>
+    /// <summary>For a task that gets no node, is rejected or is not restarted, and for a service that has lost its last task.</summary>
     private static readonly TimeSpan StuckGrace = TimeSpan.FromSeconds(30);
 
     /// <summary>For a task that is being retried. A crash loop is found sooner.</summary>
@@ -21,9 +21,7 @@ internal static class ReplicaRules
     {
         ServiceRecord service = facts.Service;
         ServiceHealth health = facts.Health;
-        bool isShort = service.Job is { } job
-            ? job.Present is { State: JobRunState.Running }
-            : health.Running + health.Completed < health.Wanted;
+        bool isShort = service.Job is { } job ? job.Present is { State: JobRunState.Running } : !health.IsUp;
         if (!isShort || service.IsHeld)
         {
             return null;
@@ -33,15 +31,26 @@ internal static class ReplicaRules
         string[] lostNodes = [.. situation.Suspect(facts.LostNodes, known)];
         NodeRecord[] awaited = [.. FindAwaitedNodes(situation, facts)];
         Shortage? shortage = FindShortage(situation, facts);
+        bool isOutage = service.Job is null && health is { State: HealthState.Down, HasStarted: true };
         if (shortage is null)
         {
             // The tasks are starting normally, which is only worth a record as the end of an outage.
-            if (service.Job is not null || facts.Missing.Count == 0 || (known is null && lostNodes.Length == 0))
+            if (
+                service.Job is not null
+                || facts.Missing.Count == 0
+                || (known is null && lostNodes.Length == 0 && !isOutage)
+            )
             {
                 return null;
             }
 
-            shortage = new("its new tasks are starting", StartGrace);
+            string obstacle = facts.Missing[0].Fault is { } fault ? $": {fault.Detail}" : "";
+            shortage = new($"its new tasks are starting{obstacle}", StartGrace);
+        }
+
+        if (isOutage && shortage.Grace > StuckGrace)
+        {
+            shortage = shortage with { Grace = StuckGrace };
         }
 
         string name = service.Spec.Name;
@@ -103,14 +112,16 @@ internal static class ReplicaRules
         return slot.Fault switch
         {
             { Cause: FaultCause.Node } fault => new($"node {fault.Detail} is down", StuckGrace),
-            { Cause: FaultCause.Placement } fault when isUpdating || IsAwaitingVolume(task) => new(
-                fault.Detail,
-                StartGrace
-            ),
+            { Cause: FaultCause.Placement } fault when isUpdating || task.Status.Cause == TaskCause.AwaitingVolume =>
+                new(fault.Detail, StartGrace),
             { Cause: FaultCause.Placement or FaultCause.Settings } fault => new(fault.Detail, StuckGrace),
             { Cause: FaultCause.Program } fault when task.IsOver => new(
                 $"a task is not restarted: {fault.Detail}",
                 StuckGrace
+            ),
+            { Cause: FaultCause.Program } fault when task.Status.State == TaskState.Running => new(
+                $"a task is {fault.Detail}",
+                RetryGrace
             ),
             { Cause: FaultCause.Program } fault => new($"a task has failed: {fault.Detail}", RetryGrace),
             { Cause: FaultCause.Start } fault when task.Status.State < TaskState.Starting => new(
@@ -124,9 +135,6 @@ internal static class ReplicaRules
             _ => null,
         };
     }
-
-    private static bool IsAwaitingVolume(TaskRecord task) =>
-        task.Status.Error.StartsWith(TaskStatus.AwaitingVolume, StringComparison.Ordinal);
 
     /// <summary>The task may have to wait for its predecessor to stop, and then for its health check.</summary>
     private static ClusterTime DeadlineOf(ServiceRecord service, TaskRecord task)

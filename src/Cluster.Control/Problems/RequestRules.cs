@@ -8,6 +8,7 @@ internal static class RequestRules
 {
     private const int LeastFailures = 3;
     private const string Closed = "its routes are closed and return 403";
+    private const string ListRoutes = "cluster route ls";
 
     /// <summary>The shares of failed requests at which a problem begins and ends, and is critical and no longer.</summary>
     private const double RaiseShare = 0.05;
@@ -31,7 +32,7 @@ internal static class RequestRules
             return Symptom
                 .Of(ProblemKinds.FailingRequests, service)
                 .Critical()
-                .Says($"requests to service {service.Spec.Name} fail", Closed, "cluster route ls") with
+                .Says($"requests to service {service.Spec.Name} fail", Closed, ListRoutes) with
             {
                 Grace = Sustained,
             };
@@ -43,13 +44,13 @@ internal static class RequestRules
         }
 
         ProblemRecord? known = situation.Known(ProblemKinds.FailingRequests, service.Id);
-        if (known?.Reason == Closed)
+        if (known?.NextCommand == ListRoutes)
         {
             return situation.Signals.ClosedServices is null ? Symptom.Keep(known) : null;
         }
 
-        // Without a task the missing replicas are the problem, and an update judges its own requests.
-        if (facts.Health.Running == 0 || service.Update is { IsGoingOn: true })
+        // Without a task the missing replicas are the problem.
+        if (facts.Health.Running == 0)
         {
             return Symptom.Keep(known);
         }
@@ -67,8 +68,8 @@ internal static class RequestRules
         bool wasCritical = known?.Severity == ProblemSeverity.Critical;
         bool isCritical = window.FailedShare >= (wasCritical ? HoldCriticalShare : CriticalShare);
         string reason =
-            $"{(isCritical ? "many" : "some")} of its latest requests got status 5xx or no response; "
-            + "'cluster route logs --status 5xx' shows whether the proxy or a task failed them";
+            $"{(isCritical ? "many" : "some")} of its latest requests got status 5xx or timed out; "
+            + "'cluster route logs --status 5xx' shows who failed them, and --status 499 the clients that gave up";
         return Describe(situation, facts, reason).Critical(isCritical);
     }
 

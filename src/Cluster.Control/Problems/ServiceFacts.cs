@@ -9,30 +9,28 @@ namespace Cluster.Control.Problems;
 /// </summary>
 internal sealed class ServiceFacts
 {
-    /// <summary>The number of exits in a row from which a slot is in a crash loop.</summary>
-    public const int CrashLoopExits = 3;
-
     /// <summary>The rules look at no more slots of one service than this.</summary>
     private const int MaxSlots = 200;
 
     public ServiceFacts(StoreView view, ServiceRecord service)
     {
-        Func<NodeId, NodeRecord?> findNode = view.GetNode;
-        List<SlotHealth> slots = [.. SlotHealth.Of(service, view.TasksOfService(service.Id), findNode)];
+        ServiceHealth health = view.HealthOf(service);
+        SlotHealth[] slots = [.. health.Slots.Where(static slot => slot is { IsFinished: false, IsStopped: false })];
         Service = service;
-        Health = ServiceHealth.Of(service, slots, findNode);
-        slots.RemoveAll(slot => !ServiceHealth.IsWanted(slot, findNode) || ServiceHealth.IsFinished(service, slot));
+        Health = health with { Slots = [] };
         Missing =
         [
             .. slots
-                .Where(static slot => slot.Running is null && slot.Fault?.Cause != FaultCause.Dependency)
+                .Where(static slot =>
+                    slot is { Running: null, IsResting: false } && slot.Fault?.Cause != FaultCause.Dependency
+                )
                 .OrderBy(static slot => slot.Fault is null)
                 .Take(MaxSlots),
         ];
         Restarted =
         [
             .. slots
-                .Where(static slot => slot.Newest.EndedBefore >= CrashLoopExits)
+                .Where(static slot => !slot.IsPeriodic && slot.Newest.EndedBefore >= SlotHealth.CrashLoopExits)
                 .OrderByDescending(static slot => slot.Newest.Meta.CreatedVersion)
                 .Take(MaxSlots),
         ];
@@ -45,6 +43,7 @@ internal sealed class ServiceFacts
 
     public ServiceRecord Service { get; }
 
+    /// <summary>Without its slots, which would take too much memory.</summary>
     public ServiceHealth Health { get; }
 
     /// <summary>The slots that should have a running task and do not, those with a fault first.</summary>
@@ -65,11 +64,7 @@ internal sealed class ServiceFacts
     public int TaskCount { get; private set; }
 
     public static bool IsOutOfMemory(TaskRecord? task) =>
-        task is { Status.State: TaskState.Failed }
-        && (
-            task.Status.Error.Contains(TaskStatus.OutOfMemory, StringComparison.Ordinal)
-            || task.Status.Error.Contains(TaskStatus.NodeOutOfMemory, StringComparison.Ordinal)
-        );
+        task?.Status is { State: TaskState.Failed, Cause: TaskCause.OutOfMemory or TaskCause.NodeOutOfMemory };
 
     /// <summary>Returns the id of one of the service's problems.</summary>
     public string IdOf(string kind) => Situation.IdOf(kind, Service.Id);

@@ -77,7 +77,7 @@ internal sealed class Situation
     public IEnumerable<ServiceFacts> FindStoppedNeighbours(ServiceRecord service)
     {
         _stoppedByStack ??= Services
-            .Where(static facts => facts is { Service.Job: null, Health: { Running: 0, Wanted: > 0 } })
+            .Where(static facts => facts is { Service.Job: null, Health: { Available: 0, Wanted: > 0 } })
             .ToLookup(static facts => StackMembers.StackOf(facts.Service) ?? "");
         if (StackMembers.StackOf(service) is { } stack)
         {

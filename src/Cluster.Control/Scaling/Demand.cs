@@ -29,7 +29,7 @@ internal sealed record Demand(IReadOnlyList<Demand.Figure> Figures, string? Miss
                 $"{rate:0.#} requests per second, with a target of {targets.Requests} for each task")));
 
             // Requests that no task takes are not counted.
-            if (service.Spec.Replicas > 0 && !Running(view, service).Any(static task => !task.Status.IsUnhealthy))
+            if (service.Spec.Replicas > 0 && !Running(view, service).Any(static task => task.Status.IsReady))
                 missing ??= "no task is healthy";
         }
 

@@ -241,7 +241,8 @@ internal sealed class NodeFilters
     private string? FindMissingController(NodeRecord node) =>
         Model.Doctor.CgroupControllers.FindNeeded(_resources, node.Description.MissingControllers);
 
-    private bool IsTooOld(NodeRecord node) => _needsThirdLevel && !node.Description.RunsThirdLevelTasks;
+    private bool IsTooOld(NodeRecord node) => (_needsThirdLevel && !node.Description.RunsThirdLevelTasks)
+        || (node.Description.FeatureLevel < FeatureLevels.Fourth && _container.NeedsFourthLevel());
 
     /// <summary>
     /// Returns a privilege that the task needs and the node does not allow, or null if there is none.

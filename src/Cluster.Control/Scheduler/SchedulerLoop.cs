@@ -335,11 +335,12 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
         }
 
         if (!group.MustTell) return again;
+        TaskCause cause = transaction.Storable(group.Filters is { Hold: null, Data.IsMoving: true } ? TaskCause.AwaitingVolume : default);
         foreach (PendingTask pending in group.Waiting)
         {
             if (transaction.GetTask(pending.Id) is not { } task || task.Status.Error == group.Explanation) continue;
             if (!context.HasRoom(1)) return again;
-            context.Put(task, task with { Status = task.Status with { Error = group.Explanation } });
+            context.Put(task, task with { Status = task.Status with { Error = group.Explanation, StatedCause = cause } });
         }
 
         group.MustTell = false;

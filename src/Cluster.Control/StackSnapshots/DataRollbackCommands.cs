@@ -1,13 +1,15 @@
 using Cluster.Control.Api;
 using Cluster.Control.Git;
+using Cluster.Control.StackOperations;
 using Cluster.Control.Volumes;
 using Cluster.Model.StackSnapshots;
 
 namespace Cluster.Control.StackSnapshots;
 
 /// <summary>
-/// The managers' steps of <c>stack rollback --with-data</c>; the command line replaces the volumes between them. The
-/// specs change in the transaction that ends the <see cref="StackHold"/>. A step that fails writes nothing.
+/// The stored steps of <c>stack rollback --with-data</c>. Between them the leader (<see cref="DataRollbackSteps"/>) or a
+/// client of version 0.2.0 has the volumes replaced. The specs change in the transaction that ends the
+/// <see cref="StackHold"/>. A step that fails writes nothing.
 /// </summary>
 /// <param name="transaction">Receives one step.</param>
 /// <param name="stack">The stack before that step.</param>
@@ -65,8 +67,17 @@ public sealed class DataRollbackCommands(WorkingTransaction transaction, StackRe
         return GitSourceCommands.PauseAfter(transaction, Current(), PauseReason);
     }
 
-    public Result<StackDeployment> TakeOver() =>
-        stack.DataRollback is { } rollback ? Put(rollback with { Owner = owner }) : NotBegun();
+    /// <summary>Lets a client take the next steps. The leader stops its own.</summary>
+    public Result<StackDeployment> TakeOver()
+    {
+        if (stack.DataRollback is not { } rollback)
+        {
+            return NotBegun();
+        }
+
+        transaction.Put(stack with { DataRollback = rollback with { Owner = owner }, Lock = null });
+        return Current();
+    }
 
     public Result<StackDeployment> Restore() =>
         AsOwner(rollback =>
@@ -102,7 +113,7 @@ public sealed class DataRollbackCommands(WorkingTransaction transaction, StackRe
                 );
         }
 
-        Result<StackSnapshot> found = SnapshotHistory.Find(transaction, stack, revision);
+        Result<StackSnapshot> found = StackLocks.Refuse(stack) ?? SnapshotHistory.Find(transaction, stack, revision);
         if (!found.IsOk)
         {
             return found.Error!;
@@ -159,7 +170,7 @@ public sealed class DataRollbackCommands(WorkingTransaction transaction, StackRe
             OutdateReplicas(rollback.Target);
         }
 
-        StackHold.Release(transaction, stack);
+        StackHold.Release(transaction, stack with { OperationFailure = "" });
         return Current();
     }
 

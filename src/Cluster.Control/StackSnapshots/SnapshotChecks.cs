@@ -3,7 +3,7 @@ using Cluster.Model.StackSnapshots;
 
 namespace Cluster.Control.StackSnapshots;
 
-/// <summary>Compares the volumes of a snapshot with the cluster's state. The command line checks their files.</summary>
+/// <summary>Compares the volumes of a snapshot with the cluster's state. The nodes check their files.</summary>
 internal static class SnapshotChecks
 {
     /// <summary>Checks the snapshot that comes with a deployment.</summary>

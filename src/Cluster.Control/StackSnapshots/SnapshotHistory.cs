@@ -1,4 +1,5 @@
 using Cluster.Control.Api;
+using Cluster.Control.Releases;
 using Cluster.Model.StackSnapshots;
 
 namespace Cluster.Control.StackSnapshots;
@@ -9,7 +10,7 @@ namespace Cluster.Control.StackSnapshots;
 /// </summary>
 public static class SnapshotHistory
 {
-    /// <summary>Runs a deployment, and records the snapshot that the caller has taken for it.</summary>
+    /// <summary>Runs a deployment, and records the snapshot that was taken for it.</summary>
     public static Result<StackDeployment> Record(
         WorkingTransaction transaction,
         string stack,
@@ -37,7 +38,7 @@ public static class SnapshotHistory
             };
     }
 
-    /// <summary>Adds a snapshot and forgets the oldest ones. The command line removes those from the nodes.</summary>
+    /// <summary>Adds a snapshot and forgets the oldest ones. The next snapshot removes those from the nodes.</summary>
     internal static StackRecord Add(WorkingTransaction transaction, StackRecord stack, StackSnapshot snapshot)
     {
         StackSnapshot[] all = [.. stack.Snapshots, snapshot];

@@ -19,13 +19,6 @@ public static class StackHold
     /// <summary>A one-off task counts for the stack of its service.</summary>
     internal static string? StackOf(StoreView view, ServiceRecord service) => StackOf(view, service.Spec);
 
-    /// <summary>Refuses to create or change a service of a stack that is held.</summary>
-    internal static ClusterError? Refuse(StoreView view, ServiceSpec service) =>
-        StackOf(view, service) is { } name ? Refuse(view.FindStackByName(name)) : null;
-
-    internal static ClusterError? Refuse(StackRecord? stack) =>
-        stack?.DataRollback is null ? null : ClusterError.FailedPrecondition(DataRollback.Describe(stack.Name));
-
     /// <summary>A node that is cut off keeps its containers, which would reach the restored data when it is back.</summary>
     internal static ClusterError? CheckStoppable(StoreView view, string stack)
     {
@@ -59,7 +52,7 @@ public static class StackHold
 
     internal static void Release(WorkingTransaction transaction, StackRecord stack)
     {
-        transaction.Put(stack with { DataRollback = null });
+        transaction.Put(stack with { DataRollback = null, Lock = null });
         foreach (ServiceRecord service in ServicesOf(transaction, stack.Name))
         {
             transaction.Put(service with { IsHeld = false });
@@ -120,7 +113,7 @@ public static class StackHold
     private static ServiceRecord[] ServicesOf(StoreView view, string stack) =>
         [.. view.Services.Where(service => StackOf(view, service) == stack)];
 
-    private static string? StackOf(StoreView view, ServiceSpec spec) =>
+    internal static string? StackOf(StoreView view, ServiceSpec spec) =>
         spec.Container.OneOff is { } origin
             ? StackMembers.StackOf(view.GetService(origin.ServiceId))
             : spec.Labels.Get(StackRecord.Label);

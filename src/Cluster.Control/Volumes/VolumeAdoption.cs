@@ -50,9 +50,12 @@ public static class VolumeAdoption
         bool isDone = volume.NodeId == node && !VolumeProblems.Exists(transaction, volume);
         if (!isDone)
         {
-            if (FindObstacle(transaction, volume, target) is { } obstacle)
+            if (FindObstacle(transaction, volume, target, out bool passes) is { } obstacle)
             {
-                return ClusterError.FailedPrecondition($"volume {name} on {target.Name} cannot be adopted: {obstacle}");
+                ClusterError error = ClusterError.FailedPrecondition(
+                    $"volume {name} on {target.Name} cannot be adopted: {obstacle}"
+                );
+                return passes ? error.With(ErrorReasons.NotYet) : error;
             }
 
             volume.Reassign(transaction, target, live.Identity, new TransactionWriter(transaction));
@@ -112,8 +115,14 @@ public static class VolumeAdoption
     private static bool IsUsable(StoreView view, ClaimedVolume volume) =>
         view.GetNode(volume.NodeId) is { Status.State: NodeState.Ready } && !VolumeProblems.Exists(view, volume);
 
-    private static string? FindObstacle(WorkingTransaction view, ClaimedVolume volume, NodeRecord target)
+    private static string? FindObstacle(
+        WorkingTransaction view,
+        ClaimedVolume volume,
+        NodeRecord target,
+        out bool passes
+    )
     {
+        passes = false;
         bool isOtherNode = volume.NodeId != target.Id;
         bool isTaken =
             ClaimedVolume.Find(view, target.Id, volume.Name) is not null
@@ -130,6 +139,7 @@ public static class VolumeAdoption
 
         if (volume.Record is { Move: not null })
         {
+            passes = true;
             return "the volume is moving: try again when it has arrived";
         }
 
@@ -149,6 +159,7 @@ public static class VolumeAdoption
             TimeSpan left = former.Status.Since + VolumeLease.FailOverAfter - view.Now;
             bool mayStillWrite = volume.Record is { IsLeased: true, LostAt.IsNone: true } && left > TimeSpan.Zero;
             string wait = GoDuration.Format(TimeSpan.FromSeconds(Math.Ceiling(left.TotalSeconds)));
+            passes = true;
             return mayStillWrite ? $"{former.Name} may still be writing to its volume: try again in {wait}" : null;
         }
 

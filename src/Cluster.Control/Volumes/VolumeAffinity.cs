@@ -134,6 +134,9 @@ internal sealed class VolumeAffinity
     public (string Volume, string Node)? FindElsewhere(NodeId node) =>
         !Allows(node) && Array.Find(_places, place => place.NodeId != node) is { } place ? (place.Volume, place.NodeName) : null;
 
+    /// <summary>Whether the task gets a node as soon as its volume has moved.</summary>
+    public bool IsMoving => Problem.Length == 0 && Move is (_, true);
+
     /// <summary>What a task is told that waits.</summary>
     /// <param name="load">Knows the nodes.</param>
     /// <param name="service">Its name.</param>

@@ -69,7 +69,7 @@ public static class VolumeCommands
             return ClusterError.FailedPrecondition(
                 $"volume {name} is in use by service {transaction.GetService(user.ServiceId)!.Spec.Name}: remove the service first");
         if (volume.Phase == VolumePhase.Arriving)
-            return ClusterError.FailedPrecondition($"volume {name} is finishing a move: try again in a moment");
+            return ClusterError.FailedPrecondition($"volume {name} is finishing a move: try again in a moment").With(ErrorReasons.NotYet);
         foreach (VolumeClaim claim in transaction.VolumeClaimsOfNode(volume.NodeId)
             .Where(claim => claim.Key.Volume == name))
             transaction.Delete(claim);

@@ -20,7 +20,9 @@ public static class VolumeRestoreCommands
     {
         if (transaction.FindVolume(node, name) is { Move: not null })
         {
-            return ClusterError.FailedPrecondition($"volume {name} is moving: try again when it has arrived");
+            return ClusterError
+                .FailedPrecondition($"volume {name} is moving: try again when it has arrived")
+                .With(ErrorReasons.NotYet);
         }
 
         SortedSet<string> services = new(StringComparer.Ordinal);

@@ -308,6 +308,7 @@ export default {
   'previous revision': 'vorherige Revision',
   'Privileges': 'Privilegien',
   'Problem': 'Problem',
+  'Take a snapshot of the volumes first': 'Zuerst einen Snapshot der Volumes erstellen',
   'Prune objects that are no longer in the file': 'Objekte entfernen, die nicht mehr in der Datei stehen',
   'Published ports': 'Veröffentlichte Ports',
   'Quorum is lost if one more manager fails. Start the managers that are down, or promote another node.':

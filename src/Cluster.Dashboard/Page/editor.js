@@ -69,7 +69,7 @@ class StackEditor extends View {
     this.failure = error;
     if (error) return this.draw();
     this.draft =
-      {name: this.subject, text: withServicesFirst(text), variables: '', files: {}, prune: false, renew: false};
+      {name: this.subject, text: withServicesFirst(text), variables: '', files: {}, prune: false, renew: false, snapshot: false};
     this.check();
   }
 
@@ -110,14 +110,14 @@ class StackEditor extends View {
 
   async deploy() {
     if (!this.isReady) return;
-    const {name, changes, warnings, splits = []} = this.result;
+    const {name, changes, warnings, risks = []} = this.result;
     const names = action => changes.filter(change => change.action === action).map(change => change.name).join(', ');
     const consequences = [
       names('updated') && t('This updates {names}. Containers are replaced where necessary.',
         {names: names('updated')}),
       names('removed') && t('This removes {names}.', {names: names('removed')}),
       this.draft.renew && t('Services are redeployed if the registry has a newer image.'),
-      ...splits,
+      ...risks,
     ];
     if (consequences.some(Boolean) && !await confirm(t('Deploy {name}?', {name}), consequences, t('Deploy'))) return;
     this.isDeploying = true;
@@ -253,6 +253,7 @@ class StackEditor extends View {
         changes.length > 0 && differences(changes)),
       h('footer', null,
         option('prune', t('Prune objects that are no longer in the file')),
+        option('snapshot', t('Take a snapshot of the volumes first')),
         option('renew', t('Check the registry for newer images')),
         h('button',
           {type: 'button', class: 'primary', 'aria-disabled': `${!this.isReady}`, onclick: () => this.deploy()},

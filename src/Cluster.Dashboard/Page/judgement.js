@@ -100,7 +100,7 @@ const updateWord = update => update.trial && update.isGoingOn ? trialWord(update
 export function healthOf({id, update}) {
   const health = cluster.health.get(id) ?? unreported;
   const [tone, word = update ? updateWord(update) : ''] = conditions[health.condition];
-  const shown = {...health, tone, word, cause: health.faults[0]?.cause};
+  const shown = {...health, tone: health.state === 'down' ? 'bad' : tone, word, cause: health.faults[0]?.cause};
   // Tasks that run may still fail their requests.
   const problem = (tone === 'up' || tone === 'done') && problemOf(id);
   return problem ? {...shown, problem, tone: problemTone(problem), word: problemWord(problem)} : shown;

@@ -37,6 +37,7 @@ internal static class FieldHistory
         (Container + "Privileges.IpcMode", Clusters),
         (Swap, 52),
         (Container + "DrainPeriod", Clusters),
+        (Container + "Readiness", Clusters),
         ("Mode.ReplicatedJob.Schedule", Clusters),
         ("Mode.GlobalJob.Schedule", Clusters),
         ("Mode.Replicated.Scaling", Clusters),
@@ -85,6 +86,7 @@ internal static class FieldHistory
             if (since > version.Minor) Copy(path, present, sent);
         KeepInMounts(sent, present, version);
         KeepStrategy(sent, present);
+        KeepNetworkCheck(sent, present);
         JsonObject[] before = [.. HolderOf(present, Ports).Objects("Ports")];
         foreach (JsonObject port in HolderOf(sent, Ports).Objects("Ports"))
         {
@@ -98,6 +100,16 @@ internal static class FieldHistory
     {
         string protocol = $"{port.Field("Protocol")}".ToLowerInvariant();
         return $"{port.Field("TargetPort")}/{(protocol.Length > 0 ? protocol : "tcp")}";
+    }
+
+    /// <summary>Docker's client drops the key with which a Compose file sets an HTTP or TCP check.</summary>
+    private static void KeepNetworkCheck(JsonObject sent, JsonObject present)
+    {
+        const string Check = Container + "Healthcheck", Test = Check + ".Test";
+        string kind = $"{HolderOf(present, Test)?["Test"]?.AsArray().FirstOrDefault()}";
+        if (kind is not (Model.Specs.NetworkCheck.Http or Model.Specs.NetworkCheck.Tcp)) return;
+        Copy(Check, present, sent);
+        Copy(Test, present, sent);
     }
 
     /// <summary>Steps and pause belong to the strategy, so a client that names a strategy replaces all three.</summary>

@@ -65,17 +65,16 @@ internal sealed class ServiceRoutes(NodeConnection node, RegistryLogins logins)
         if (spec.Name.Length == 0) spec = spec with { Name = node.NewServiceName(spec.Container.Image) };
         IReadOnlyList<string> ofLogin = await logins.TakeAsync(call.Header(RegistryLogins.Header), spec, call.Ct);
         (spec, string? warning) = await PinAsync(spec, before: null, call.Ct);
-        IReadOnlyList<string> splits = await VolumeSplitCheck.WarningsAsync(node, [spec], call.Ct);
         CreateServiceRequest request = new() { Spec = spec.ToProto(), ClientNotes = NotesOf(body, call) };
-        Service service = await Users.WaitUntilGoneAsync(
+        CreateServiceResponse created = await Users.WaitUntilGoneAsync(
             node,
-            async () => (await node.ChangeAsync(
-                id => node.Control.CreateServiceAsync(new CreateServiceRequest(request) { RequestId = id }, node.Soon(call.Ct)), call.Ct)).Service,
+            () => node.ChangeAsync(
+                id => node.Control.CreateServiceAsync(new CreateServiceRequest(request) { RequestId = id }, node.Soon(call.Ct)), call.Ct),
             StatusCode.AlreadyExists,
             other => other.Spec.Name == spec.Name,
             call.Ct);
-        JsonArray? warnings = Warnings([warning, ServiceReader.WarningOf(body), .. ofLogin, .. splits]);
-        await call.ReplyAsync(new JsonObject { ["ID"] = service.Id, ["Warnings"] = warnings }, 201);
+        JsonArray? warnings = Warnings([warning, ServiceReader.WarningOf(body), .. ofLogin, .. created.Warnings, .. created.Notes]);
+        await call.ReplyAsync(new JsonObject { ["ID"] = created.Service.Id, ["Warnings"] = warnings }, 201);
     }
 
     private async Task UpdateAsync(ApiCall call)
@@ -85,7 +84,7 @@ internal sealed class ServiceRoutes(NodeConnection node, RegistryLogins logins)
         Service service = await FindAsync(call);
         string? warning = null;
         string? ofNetworks = null;
-        IReadOnlyList<string> splits = [], ofLogin = [];
+        IReadOnlyList<string> remarks = [], ofLogin = [];
         switch (call.Query("rollback"))
         {
             case "" or "none":
@@ -94,11 +93,13 @@ internal sealed class ServiceRoutes(NodeConnection node, RegistryLogins logins)
                 ofNetworks = ServiceReader.WarningOf(body);
                 ofLogin = await logins.TakeAsync(call.Header(RegistryLogins.Header), spec, call.Ct);
                 (spec, warning) = await PinAsync(spec, service.Spec.ToModel(), call.Ct);
-                if (Model.Volumes.VolumeSplit.Grows(service.Spec.ToModel(), spec))
-                    splits = await VolumeSplitCheck.WarningsAsync(node, [spec], call.Ct);
                 UpdateServiceRequest update = new() { ServiceId = service.Id, Spec = spec.ToProto(), ClientNotes = NotesOf(body, call) };
-                await ServiceVersions.ChangeAsync(node, service, version, present => node.ChangeAsync(
-                    id => node.Control.UpdateServiceAsync(new(update) { RequestId = id, Version = present }, node.Soon(call.Ct)), call.Ct), call.Ct);
+                await ServiceVersions.ChangeAsync(node, service, version, async present =>
+                {
+                    UpdateServiceResponse updated = await node.ChangeAsync(
+                        id => node.Control.UpdateServiceAsync(new(update) { RequestId = id, Version = present }, node.Soon(call.Ct)), call.Ct);
+                    remarks = [.. updated.Warnings, .. updated.Notes];
+                }, call.Ct);
                 break;
             case "previous":
                 RollbackServiceRequest rollback = new() { ServiceId = service.Id };
@@ -110,12 +111,17 @@ internal sealed class ServiceRoutes(NodeConnection node, RegistryLogins logins)
                 throw ApiException.Invalid($"unknown rollback '{call.Query("rollback")}': write previous, or leave it out");
         }
 
-        await call.ReplyAsync(new JsonObject { ["Warnings"] = Warnings([warning, ofNetworks, .. ofLogin, .. splits]) });
+        await call.ReplyAsync(new JsonObject { ["Warnings"] = Warnings([warning, ofNetworks, .. ofLogin, .. remarks]) });
     }
 
     private async Task RemoveAsync(ApiCall call)
     {
-        RemoveServiceRequest request = new() { ServiceId = (await FindAsync(call)).Id };
+        Service service = await FindAsync(call);
+
+        // An older manager denies a scoped caller the fields that it does not know.
+        bool makesRelease = service.Spec.Labels.ContainsKey(Model.Objects.StackRecord.Label)
+            && (await node.Control.GetClusterAsync(new(), node.Soon(call.Ct))).Cluster.FeatureLevel >= Model.FeatureLevels.Fourth;
+        RemoveServiceRequest request = new() { ServiceId = service.Id, ClientNotes = makesRelease ? new() : null };
         await node.ChangeAsync(
             id => node.Control.RemoveServiceAsync(new RemoveServiceRequest(request) { RequestId = id }, node.Soon(call.Ct)), call.Ct);
         await call.DoneAsync();

@@ -67,7 +67,8 @@ internal static class TaskAsContainer
     private static LocalHealthState? HealthOf(TaskStatus status, TaskTemplate template) => status switch
     {
         { IsUnhealthy: true } => LocalHealthState.Unhealthy,
-        { State: TaskState.Running, Message: TaskStatus.Healthy } => LocalHealthState.Healthy,
+        { Cause: Model.Health.TaskCause.NotReady } => LocalHealthState.Starting,
+            { State: TaskState.Running, Cause: Model.Health.TaskCause.Healthy } => LocalHealthState.Healthy,
         { State: TaskState.Starting } when template.Container.HealthCheck is not null => LocalHealthState.Starting,
         _ => null,
     };

@@ -46,6 +46,7 @@ public static class ContainerReader
                 .. json.Objects("Configs").Select(file => SecretOf(file, SecretKind.Config)),
             ],
             HealthCheck = HealthCheckOf(json.ObjectOrNull("Healthcheck")),
+            Readiness = HealthCheckOf(json.ObjectOrNull("Readiness")),
         };
     }
 

@@ -114,7 +114,7 @@ internal sealed class ImageTransfer(ImportSession session, ImportPlan plan)
             },
             ct
         );
-        if (task!.Status.Error.Contains(ImageErrors.NoImage, StringComparison.Ordinal))
+        if (task!.Status.Cause is Model.Health.TaskCause.NoImage or Model.Health.TaskCause.NoImageForPlatform)
         {
             throw new CliException($"node {node.Name}: {task.Status.Error}");
         }

@@ -3,6 +3,7 @@ using Cluster.Api.Codec;
 using Cluster.Api.Errors;
 using Cluster.Api.V1;
 using Cluster.Control.Api;
+using Cluster.Control.Routes;
 using Cluster.Model.Objects;
 using Google.Protobuf;
 using Google.Protobuf.Collections;
@@ -164,7 +165,8 @@ internal sealed partial class ControlService
         if (isEncrypted) content = SecretCodec.ContentOf(newContent ?? ByteString.Empty, encrypted!);
         return (await control.SubmitAsync(
             ActorOf(context), requestId, SecretCommands.UpdateRequest(kind),
-            tx => SecretCommands.Update(tx, kind, new SecretId(id), version, labels, content, refresh?.ToModel(), ids, isEncrypted),
+            tx => OpenRoutes.Keep(
+                tx, () => SecretCommands.Update(tx, kind, new SecretId(id), version, labels, content, refresh?.ToModel(), ids, isEncrypted)),
             context.CancellationToken)).OrThrow().ToPublicProto();
     }
 

@@ -2,7 +2,9 @@ using Cluster.Api.Codec;
 using Cluster.Api.Errors;
 using Cluster.Api.V1;
 using Cluster.Control.Api;
+using Cluster.Control.Releases;
 using Cluster.Control.Scheduler;
+using Cluster.Manager.StackOperations;
 using Cluster.Model.Objects;
 using Cluster.Store;
 using Grpc.Core;
@@ -44,9 +46,10 @@ internal sealed partial class ControlService
         Model.Specs.ServiceSpec spec = request.Spec.ToModel();
         ServiceRecord service = (await control.SubmitAsync(
             ActorOf(context), requestId, ServiceCommands.CreateRequest,
-            tx => ServiceNotes.With(tx, NotesOf(request.ClientNotes), () => ServiceCommands.Create(tx, spec, ids)), context.CancellationToken))
+            tx => new ServiceOrders(tx, NotesOf(request.ClientNotes), ids).Create(spec), context.CancellationToken))
             .OrThrow();
-        return new CreateServiceResponse { Service = service.ToProto() };
+        DeployRemarks remarks = RemarksOf(context, before: null, spec, service);
+        return new CreateServiceResponse { Service = service.ToProto(), Warnings = { remarks.Warnings }, Notes = { remarks.Notes } };
     });
 
     public override Task<UpdateServiceResponse> UpdateService(UpdateServiceRequest request, ServerCallContext context) => Replies.Of(async () =>
@@ -55,11 +58,21 @@ internal sealed partial class ControlService
         ServiceId id = new(ReadId(request.ServiceId, "service_id"));
         RequestId requestId = ReadRequestId(request.RequestId);
         Model.Specs.ServiceSpec spec = request.Spec.ToModel();
-        ServiceRecord service = (await control.SubmitAsync(ActorOf(context), requestId, ServiceCommands.UpdateRequest, tx => ServiceNotes.With(
-            tx, NotesOf(request.ClientNotes), () => ServiceCommands.Update(tx, id, request.Version, spec, request.ReleaseVolumes)),
+        Model.Specs.ServiceSpec? before = control.Committed.Current.GetService(id)?.Spec;
+        ServiceRecord service = (await control.SubmitAsync(
+            ActorOf(context), requestId, ServiceCommands.UpdateRequest,
+            tx => new ServiceOrders(tx, NotesOf(request.ClientNotes), ids).Update(id, request.Version, spec, request.ReleaseVolumes),
             context.CancellationToken)).OrThrow();
-        return new UpdateServiceResponse { Service = service.ToProto() };
+        DeployRemarks remarks = RemarksOf(context, before, spec, service);
+        return new UpdateServiceResponse { Service = service.ToProto(), Warnings = { remarks.Warnings }, Notes = { remarks.Notes } };
     });
+
+    private DeployRemarks RemarksOf(ServerCallContext context, Model.Specs.ServiceSpec? before, Model.Specs.ServiceSpec sent, ServiceRecord after)
+    {
+        OperationCaller caller = OperationCaller.Of(context, ActorOf(context));
+        DeployRemarks remarks = DeployRemarks.Of(control.Committed.Current, before, sent, after.Spec, caller.SeesAll);
+        return new([.. caller.Redact(remarks.Warnings)], [.. caller.Redact(remarks.Notes)]);
+    }
 
     private static Model.Specs.Labels? NotesOf(ClientNotes? notes) => notes is null ? null : Model.Specs.Labels.From(notes.Notes);
 
@@ -106,26 +119,22 @@ internal sealed partial class ControlService
             IEnumerable<Model.Volumes.VolumeClaim> claims = request.Node.Length > 0
                 ? view.VolumeClaimsOfNode(Lookup.Node(view, request.Node, self).OrThrow().Id)
                 : view.VolumeClaimsOfService(request.Service);
-            return new ListVolumeClaimsResponse
-            {
-                Claims =
-                {
-                    claims.Select(claim => new V1.VolumeClaim
-                    {
-                        Service = claim.Key.Service,
-                        Slot = claim.Key.Slot,
-                        Volume = claim.Key.Volume,
-                        NodeId = claim.NodeId.ToString(),
-                        Node = view.GetNode(claim.NodeId)?.Spec.Name ?? "",
-                        SinceTicks = claim.Since.Ticks,
-                        FormerNode = claim.FormerNode,
-                        VolumeId = claim.Identity.IdText,
-                        Problem = Cluster.Control.Volumes.VolumeProblems.Of(view, claim),
-                        IsServiceThere = view.FindServiceByName(claim.Key.Service) is not null,
-                    }),
-                },
-            };
+            return new ListVolumeClaimsResponse { Claims = { claims.Select(claim => Describe(view, claim)) } };
         });
+
+    internal static V1.VolumeClaim Describe(StoreView view, Model.Volumes.VolumeClaim claim) => new()
+    {
+        Service = claim.Key.Service,
+        Slot = claim.Key.Slot,
+        Volume = claim.Key.Volume,
+        NodeId = claim.NodeId.ToString(),
+        Node = view.GetNode(claim.NodeId)?.Spec.Name ?? "",
+        SinceTicks = claim.Since.Ticks,
+        FormerNode = claim.FormerNode,
+        VolumeId = claim.Identity.IdText,
+        Problem = Cluster.Control.Volumes.VolumeProblems.Of(view, claim),
+        IsServiceThere = view.FindServiceByName(claim.Key.Service) is not null,
+    };
 
     public override Task<ExplainPlacementResponse> ExplainPlacement(ExplainPlacementRequest request, ServerCallContext context) =>
         ReadAsync(context, view => new ExplainPlacementResponse
@@ -177,7 +186,8 @@ internal sealed partial class ControlService
         ServiceId id = new(ReadId(request.ServiceId, "service_id"));
         RequestId requestId = ReadRequestId(request.RequestId);
         (await control.SubmitAsync(
-            ActorOf(context), requestId, ServiceCommands.RemoveRequest, tx => ServiceCommands.Remove(tx, id), context.CancellationToken)).OrThrow();
+            ActorOf(context), requestId, ServiceCommands.RemoveRequest, tx => new ServiceOrders(tx, NotesOf(request.ClientNotes), ids).Remove(id),
+            context.CancellationToken)).OrThrow();
         return new RemoveServiceResponse();
     });
 

@@ -3,8 +3,10 @@ using Cluster.Api.Errors;
 using Cluster.Api.V1;
 using Cluster.Control.Api;
 using Cluster.Control.Git;
+using Cluster.Control.Releases;
 using Cluster.Control.Scheduler;
 using Cluster.Control.StackSnapshots;
+using Cluster.Manager.StackOperations;
 using Cluster.Model.Objects;
 using Cluster.Store;
 using Grpc.Core;
@@ -15,45 +17,73 @@ internal sealed partial class ControlService
 {
     private const int MaxListedStacks = 1_000;
 
+    public required StackOperationRunner Operations { private get; init; }
+
     public override Task<DeployStackResponse> DeployStack(DeployStackRequest request, ServerCallContext context) => Replies.Of(async () =>
     {
         if (request.Spec is null) throw Replies.Refused(ErrorKind.Invalid, "spec: missing");
-        Model.Specs.StackSpec spec = request.Spec.ToModel();
-        if (request.DryRun) return await PlanAsync(spec, request.Prune, context.CancellationToken);
-        RequestId requestId = ReadRequestId(request.RequestId);
-        bool isSync = request.GitAttempt != 0;
+        bool isSync = request is { GitAttempt: not 0, DryRun: false };
         if (isSync && authorizer.CallerOf(context).LocalNode is null)
             throw Replies.Refused(ErrorKind.Invalid, "git_attempt: only the managers' own sync may set it");
-        StackDeployment deployment = (await control.SubmitAsync(
-            isSync ? Model.Git.GitSync.Actor : ActorOf(context), requestId, StackCommands.DeployRequest,
-            tx => request.Snapshot is { } snapshot ? SnapshotHistory.Record(tx, spec.Name, snapshot.ToModel(), () => Deploy(tx)) : Deploy(tx),
-            context.CancellationToken)).OrThrow();
-        return new DeployStackResponse
+        if (request is { TakeSnapshot: true, Snapshot: not null })
+            throw Replies.Refused(ErrorKind.Invalid, "snapshot and take_snapshot: give only one of them");
+        CancellationToken ct = context.CancellationToken;
+        OperationCaller caller = OperationCaller.Of(context, isSync ? Model.Git.GitSync.Actor : ActorOf(context));
+        DeployOrder order = new(request.Spec.ToModel(), default) { Prunes = request.Prune };
+        if (request.DryRun) return await PlanAsync(order, request.TakeSnapshot, caller, ct);
+        order = order with
         {
-            Stack = deployment.Stack.ToProto(), Changes = { deployment.Changes.Select(ToProto) }, Warnings = { deployment.Notes },
+            Request = ReadRequestId(request.RequestId),
+            Commit = request.Commit,
+            GitAttempt = request.GitAttempt,
+            Snapshot = request.Snapshot?.ToModel(),
         };
+        if (request.TakeSnapshot || (isSync && control.Committed.Current.FindStackByName(order.Spec.Name) is { Git.Source.TakesSnapshots: true }))
+            return await Operations.AwaitAsync(caller, order.Request, SaveAndDeployAsync, ct) ?? new() { InProgress = true };
+        return ResponseOf(await Operations.Deployments.DeployAsync(order, caller, ct), SnapshotPlan.None);
 
-        Result<StackDeployment> Deploy(WorkingTransaction tx) => isSync
-            ? GitSyncCommands.Deploy(tx, spec, request.GitAttempt, ids)
-            : GitSourceCommands.PauseAfter(tx, StackCommands.Deploy(tx, spec, request.Prune, ids, request.Commit), "after a manual deployment");
+        async Task<DeployStackResponse> SaveAndDeployAsync(CancellationToken leading)
+        {
+            (StackDeployment deployment, SnapshotPlan saved) = await Operations.Deployments.SaveAndDeployAsync(order, caller, leading);
+            return ResponseOf(deployment, saved);
+        }
+
+        DeployStackResponse ResponseOf(StackDeployment deployment, SnapshotPlan saved) =>
+            new(Describe(control.Committed.Current, order, deployment, saved, caller)) { Stack = deployment.Stack.ToProto() };
     });
 
     /// <summary>Runs the deployment as a dry run on a transaction that is discarded.</summary>
-    private async Task<DeployStackResponse> PlanAsync(Model.Specs.StackSpec spec, bool prune, CancellationToken ct)
+    private async Task<DeployStackResponse> PlanAsync(DeployOrder order, bool takesSnapshot, OperationCaller caller, CancellationToken ct)
     {
         StoreSnapshot view = await control.ReadForUserAsync(ct);
         WorkingTransaction transaction = new(view, view.Time);
-        StackDeployment plan = StackCommands.Deploy(transaction, spec, prune, ids).OrThrow();
+        StackDeployment plan = order.Apply(transaction, ids).OrThrow();
+        SnapshotPlan saved = takesSnapshot ? await Operations.Deployments.PlanAsync(view, order, caller, ct) : SnapshotPlan.None;
         Model.Objects.Revision after = RevisionHistory.Present(transaction, plan.Stack);
-        Model.Objects.Revision? before = view.FindStackByName(spec.Name) is { } stack ? RevisionHistory.Present(view, stack) : null;
-        return new DeployStackResponse
+        StackRecord? stack = view.FindStackByName(order.Spec.Name);
+        Model.Objects.Revision? before = stack is null ? null : RevisionHistory.Present(view, stack);
+        string[] ofGit = stack is { Git.IsPaused: false } ? [$"stack {stack.Name} follows Git, and this deployment would pause that"] : [];
+        return new(Describe(transaction, order, plan, saved, caller))
         {
-            Changes = { plan.Changes.Select(ToProto) },
             Before = before?.ToProto(),
             After = after.ToProto(),
             Files = { SecretsOf(transaction, before is null ? [after] : [before, after]) },
-            Warnings = { plan.Notes, PlacementForecast.Of(transaction, spec.Name) },
+            Warnings = { PlacementForecast.Of(transaction, order.Spec.Name), ofGit },
             AcceptsSnapshot = view.Cluster is { FeatureLevel: >= FeatureLevels.Third },
+            TakesSnapshots = view.Cluster is { FeatureLevel: >= FeatureLevels.Fourth },
+        };
+    }
+
+    private static DeployStackResponse Describe(
+        StoreView view, DeployOrder order, StackDeployment deployment, SnapshotPlan saved, OperationCaller caller)
+    {
+        DeployRemarks remarks = DeployRemarks.Of(view, order.Spec, deployment, caller.SeesAll);
+        return new()
+        {
+            Changes = { deployment.Changes.Select(ToProto) },
+            Snapshot = saved.Snapshot?.ToProto(),
+            Warnings = { saved.Warnings, remarks.Warnings },
+            Notes = { caller.Redact(saved.Notes.Concat(remarks.Notes)) },
         };
     }
 
@@ -66,8 +96,9 @@ internal sealed partial class ControlService
         StackId id = new(ReadId(request.StackId, "stack_id"));
         RequestId requestId = ReadRequestId(request.RequestId);
         StackDeployment deployment = (await control.SubmitAsync(
-            ActorOf(context), requestId, StackCommands.RollbackRequest,
-            tx => GitSourceCommands.PauseAfter(tx, StackCommands.Rollback(tx, id, request.Revision, ids), "after a rollback"),
+            ActorOf(context), requestId, StackCommands.RollbackRequest.For(requestId),
+            tx => ReleaseRequests.Remember(
+                tx, requestId, GitSourceCommands.PauseAfter(tx, StackCommands.Rollback(tx, id, request.Revision, ids), "after a rollback")),
             context.CancellationToken)).OrThrow();
         return new RollbackStackResponse { Stack = deployment.Stack.ToProto(), Changes = { deployment.Changes.Select(ToProto) } };
     });
@@ -77,6 +108,16 @@ internal sealed partial class ControlService
         {
             CancellationToken ct = context.CancellationToken;
             StackId id = new(ReadId(request.StackId, "stack_id"));
+            if (request.Step is DataRollbackStep.Check or DataRollbackStep.Run or DataRollbackStep.RunAbort)
+            {
+                OperationCaller caller = OperationCaller.Of(context, ActorOf(context));
+                RequestId own = ReadRequestId(request.RequestId);
+                return await Operations.AwaitAsync(caller, own, leading => Operations.Rollbacks.AnswerAsync(request, id, own, caller, leading), ct)
+                    ?? new() { InProgress = true };
+            }
+
+            // The client takes the steps itself.
+            Operations.NoteClient(id);
             string owner = Base36.Format(ReadId(request.Owner, "owner"));
             RollbackStackDataResponse response = new();
             StackDeployment result;

@@ -29,4 +29,7 @@ internal static class Replies
 
     public static RpcException Refused(ErrorKind kind, string message) =>
         Cluster.Api.Errors.ErrorStatus.ToRpcException(new ClusterError(kind, message));
+
+    /// <summary>Refuses a request that the current state does not allow.</summary>
+    public static RpcException Unmet(string message) => Refused(ErrorKind.FailedPrecondition, message);
 }

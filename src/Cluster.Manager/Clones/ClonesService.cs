@@ -2,17 +2,23 @@ using Cluster.Api.Codec;
 using Cluster.Api.Errors;
 using Cluster.Control.Api;
 using Cluster.Control.Clones;
+using Cluster.Control.StackOperations;
 using Cluster.Manager.Api;
 using Cluster.Manager.Authorization;
 using Cluster.Manager.EventLoop;
+using Cluster.Manager.StackOperations;
 using Cluster.Store;
 using Grpc.Core;
 
 namespace Cluster.Manager.Clones;
 
 /// <summary>The API for clones. Writes are commands of <see cref="CloneCommands"/>.</summary>
-internal sealed class ClonesService(ManagerEventLoop control, Authorizer authorizer, IIdSource ids)
-    : V1.Clones.ClonesBase
+internal sealed class ClonesService(
+    ManagerEventLoop control,
+    Authorizer authorizer,
+    StackOperationRunner operations,
+    IIdSource ids
+) : V1.Clones.ClonesBase
 {
     public override Task<V1.CreateCloneResponse> CreateClone(
         V1.CreateCloneRequest request,
@@ -27,17 +33,17 @@ internal sealed class ClonesService(ManagerEventLoop control, Authorizer authori
                 Routes = [.. request.Routes],
                 Content = new(request.Saved?.ToModel(), request.Changed?.ToModel(), request.Prune),
             };
+            if (request.CopyVolumes)
+            {
+                return await CopyAsync(clone, request, context);
+            }
+
             ClonePlan plan = request.DryRun
                 ? await PlanAsync(clone, context.CancellationToken)
                 : await SubmitAsync(context, request.RequestId, CloneCommands.CreateRequest, tx =>
                     CloneCommands.Create(tx, clone, ids)
                 );
-            return new V1.CreateCloneResponse
-            {
-                Stack = plan.Stack.ToProto(),
-                Notes = { plan.Notes },
-                Services = { plan.Services.Select(static service => service.Name).Order(StringComparer.Ordinal) },
-            };
+            return Describe(plan);
         });
 
     public override Task<V1.Stack> StartClone(V1.StartCloneRequest request, ServerCallContext context) =>
@@ -46,7 +52,9 @@ internal sealed class ClonesService(ManagerEventLoop control, Authorizer authori
             StackId id = new(ControlService.ReadId(request.StackId, "stack_id"));
             CloneContent content = new(request.Saved?.ToModel(), request.Changed?.ToModel(), request.Prune);
             ClonePlan plan = await SubmitAsync(context, request.RequestId, CloneCommands.StartRequest, tx =>
-                CloneCommands.Start(tx, id, content, ids)
+                tx.GetStack(id) is { Lock: not null } copying
+                    ? StackLocks.Refuse(copying)!
+                    : CloneCommands.Start(tx, id, content, ids)
             );
             return plan.Stack.ToProto();
         });
@@ -64,6 +72,40 @@ internal sealed class ClonesService(ManagerEventLoop control, Authorizer authori
             );
             return stack.ToProto();
         });
+
+    internal static V1.CreateCloneResponse Describe(ClonePlan plan) =>
+        new()
+        {
+            Stack = plan.Stack.ToProto(),
+            Notes = { plan.Notes },
+            Services = { plan.Services.Select(static service => service.Name).Order(StringComparer.Ordinal) },
+        };
+
+    private async Task<V1.CreateCloneResponse> CopyAsync(
+        CloneRequest clone,
+        V1.CreateCloneRequest request,
+        ServerCallContext context
+    )
+    {
+        if (request.Saved is not null)
+        {
+            throw Replies.Refused(ErrorKind.Invalid, "saved and copy_volumes: give only one of them");
+        }
+
+        OperationCaller caller = OperationCaller.Of(context, authorizer.CallerOf(context).Actor);
+        if (request.DryRun)
+        {
+            return await operations.Clones.PlanAsync(clone, caller, context.CancellationToken);
+        }
+
+        RequestId id = ControlService.ReadRequestId(request.RequestId);
+        return await operations.AwaitAsync(
+            caller,
+            id,
+            leading => operations.Clones.RunAsync(clone, id, caller, leading),
+            context.CancellationToken
+        ) ?? new() { InProgress = true };
+    }
 
     private async Task<ClonePlan> PlanAsync(CloneRequest clone, CancellationToken ct)
     {

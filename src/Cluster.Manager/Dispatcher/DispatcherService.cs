@@ -35,7 +35,7 @@ internal sealed class DispatcherService(
         using AgentStream stream = new();
         SessionAnswer answer = await control.AskAsync(() => Open(nodeId, hello, stream), context.CancellationToken);
         if (answer.Session is not { } session) throw new RpcException(new Status(StatusCode.Unavailable, answer.Message));
-        session.EndsWithLevel = hello.Description?.CopiesVolumes == true;
+        session.EndsWithLevel = hello.Description is { CopiesVolumes: true } or { FeatureLevel: > 0 };
 
         using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(
             context.CancellationToken, context.GetStopToken(), stream.Ended);

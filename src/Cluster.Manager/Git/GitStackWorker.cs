@@ -49,7 +49,7 @@ internal sealed partial class GitStackWorker(
     }
 
     /// <summary>Starts the work that is due, and cancels work that has become obsolete.</summary>
-    public void Tick(StackRecord stack, GitSync git, ClusterTime now)
+    public void Tick(StoreView view, StackRecord stack, GitSync git, ClusterTime now)
     {
         if (!_work.IsCompleted)
         {
@@ -61,7 +61,7 @@ internal sealed partial class GitStackWorker(
             return;
         }
 
-        if (!GitSyncCommands.MayPoll(stack) || !IsPollDue(git, now))
+        if (!GitSyncCommands.MayPoll(view, stack) || !IsPollDue(git, now))
         {
             return;
         }

@@ -115,8 +115,8 @@ internal sealed partial class GitSyncRunner(
             GitSync git = stack.Git!;
             _workers
                 .GetOrAdd(stack.Id, _ => new GitStackWorker(control, directories, builds, self, time, logger))
-                .Tick(stack, git, now);
-            if (hasChanged || git.Attempt is { State: GitAttemptState.Deploying })
+                .Tick(view, stack, git, now);
+            if (hasChanged || git is { Attempt.State: GitAttemptState.Deploying } or { Overtaken: not null })
             {
                 await ReconcileAsync(view, stack, now, ct);
             }

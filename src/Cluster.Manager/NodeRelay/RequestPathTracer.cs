@@ -17,7 +17,7 @@ internal sealed class RequestPathTracer(
     private const int MaxPorts = 32;
 
     private readonly TaskRecord[] _running = [.. tasks.Where(static task =>
-        task is { Status: { State: TaskState.Running, DrainingSince.IsNone: true }, DesiredState: TaskState.Running })];
+        task is { Status: { IsReady: true, DrainingSince.IsNone: true }, DesiredState: TaskState.Running })];
 
     /// <param name="entry">Null means any ready node, with a task of the service if possible.</param>
     public async Task<V1.TraceWaysResponse> TraceAsync(NodeRecord? entry, CancellationToken ct)

@@ -1,6 +1,7 @@
 using Cluster.Api.Codec;
 using Cluster.Model.Objects;
 using Cluster.Model.States;
+using TaskCause = Cluster.Model.Health.TaskCause;
 using TaskStatus = Cluster.Model.Objects.TaskStatus;
 
 namespace Cluster.Manager.NodeRelay;
@@ -49,18 +50,19 @@ internal static class TaskTimelines
     private static (string Name, string Detail) Describe(V1.TaskStatus status, bool isNewState)
     {
         string state = status.State.ToString().ToLowerInvariant();
+        TaskCause cause = status.ToModel().Cause;
         return status switch
         {
             { State: > V1.TaskState.Running, Error: "", HasExitCode: true } => (state, $"exit code {status.ExitCode}"),
             { State: > V1.TaskState.Running } => (state, status.Error),
-            { Message: TaskStatus.Unhealthy } => ("unhealthy", status.Error),
+            _ when cause is TaskCause.Unhealthy or TaskCause.AwaitingRestart => ("unhealthy", status.Error),
             { DrainingSinceTicks: > 0 } => ("draining", ""),
             { Error.Length: > 0 } => (isNewState ? state : "waiting", status.Error),
-            { State: V1.TaskState.Starting, Message: TaskStatus.AwaitingHealth } =>
+            { State: V1.TaskState.Starting } when cause == TaskCause.AwaitingHealth =>
                 ("started", "waits for its health check"),
-            { State: V1.TaskState.Starting, Message: TaskStatus.Opening } =>
+            { State: V1.TaskState.Starting } when cause == TaskCause.AwaitingPort =>
                 ("started", "listens on no published port yet"),
-            { State: V1.TaskState.Running, Message: TaskStatus.Healthy } => ("healthy", ""),
+            { State: V1.TaskState.Running } when cause == TaskCause.Healthy => ("healthy", ""),
             _ => (state, ""),
         };
     }

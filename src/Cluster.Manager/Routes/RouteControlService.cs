@@ -83,7 +83,7 @@ internal sealed class RouteControlService(
     {
         TaskRecord[] tasks =
             [.. view.TasksOfService(service.Id).Where(static task => task.DesiredState == TaskState.Running)];
-        int healthy = tasks.Count(task => task.Status is { State: TaskState.Running, IsUnhealthy: false }
+        int healthy = tasks.Count(task => task.Status.IsReady
             && view.GetNode(task.NodeId) is { Status.State: not NodeState.Down });
         foreach (RouteSpec route in service.Routes.Where(static route => !route.IsStandIn()))
         {

@@ -22,7 +22,7 @@ internal static class FieldTable
             ["ContainerSpec"] = new(
                 "image command args env hostname working_directory user groups labels mounts read_only_root init "
                     + "tty stop_signal stop_grace_period_ticks capability_add capability_drop hosts dns_servers "
-                    + "dns_search dns_options sysctls ulimits oom_score_adj files health_check drain_period_ticks "
+                    + "dns_search dns_options sysctls ulimits oom_score_adj files health_check readiness drain_period_ticks "
                     + "privileges open_stdin one_off"
             ),
             ["OneOffOrigin"] = new("service_id service slot labels"),
@@ -95,7 +95,7 @@ internal static class FieldTable
             ["CsiTopology"] = new("segments"),
             ["GitSource"] = new(
                 "url branch files variable_files variables profiles secret webhook_secret host_keys "
-                    + "ca_certificates prune interval_ticks deploy_timeout_ticks",
+                    + "ca_certificates prune snapshot interval_ticks deploy_timeout_ticks",
                 host: "allow_host_access"
             ),
             ["Registry"] = new("name user password", denied: "roots mirrors insecure logins"),
@@ -116,7 +116,7 @@ internal static class FieldTable
             ["UpdateServiceRequest"] = new("request_id service_id version spec release_volumes client_notes"),
             ["RollbackServiceRequest"] = new("request_id service_id version revision"),
             ["SteerUpdateRequest"] = new("request_id service_id action"),
-            ["RemoveServiceRequest"] = new("request_id service_id"),
+            ["RemoveServiceRequest"] = new("request_id service_id client_notes"),
             ["RebalanceRequest"] = new("request_id services dry_run"),
             ["CreateOneOffTaskRequest"] = new(
                 "request_id service args entrypoint no_entrypoint env user working_directory image constraints "
@@ -134,7 +134,7 @@ internal static class FieldTable
             ["TerminalSize"] = new("columns rows"),
 
             // Stacks
-            ["DeployStackRequest"] = new("request_id spec prune dry_run commit git_attempt snapshot"),
+            ["DeployStackRequest"] = new("request_id spec prune dry_run commit git_attempt snapshot take_snapshot"),
             ["GetStackRequest"] = new("stack"),
             ["ListStacksRequest"] = new("after_stack_id limit"),
             ["RollbackStackRequest"] = new("request_id stack_id revision"),
@@ -144,7 +144,7 @@ internal static class FieldTable
             ["RemoveStackRequest"] = new("request_id stack_id"),
             ["ListRevisionsRequest"] = new("object_id after_number limit"),
             ["CreateCloneRequest"] = new(
-                "request_id name source ttl_ticks allowances routes changed prune dry_run",
+                "request_id name source ttl_ticks allowances routes changed prune dry_run copy_volumes",
                 denied: "saved"
             ),
             ["CloneAllowances"] = new("outbound networks binds"),

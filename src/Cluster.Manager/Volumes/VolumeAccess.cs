@@ -1,4 +1,5 @@
 using Cluster.Api.V1;
+using Cluster.Control.StackSnapshots;
 using Cluster.Store;
 using VolumePhase = Cluster.Model.Volumes.VolumePhase;
 using VolumeRecord = Cluster.Model.Volumes.VolumeRecord;
@@ -18,6 +19,9 @@ internal static class VolumeAccess
     /// <summary>Returns why a user's request cannot be passed to the node now, or null.</summary>
     public static string? WhyNot(StoreSnapshot view, NodeId node, VolumeRequest request)
     {
+        bool changesData = request.Action is VolumeAction.Restore or VolumeAction.Commit or VolumeAction.Remove or VolumeAction.RemoveSnapshot;
+        if (changesData && DataRollbackSteps.FindStackOf(view, request.Volume) is { Lock: not null, OperationFailure: "" } stack)
+            return stack.DescribeLock();
         if (request.Action is VolumeAction.Stage or VolumeAction.Commit or VolumeAction.Close or VolumeAction.Prepare)
             return WhyNotReplace(view, node, request.Volume);
         if (request.Action is not (VolumeAction.Remove or VolumeAction.Restore

@@ -29,6 +29,11 @@ internal sealed partial class VolumeDataService(
     /// <summary>Measuring visits every file.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5), TimeoutWithSize = TimeSpan.FromSeconds(30);
 
+    private readonly System.Collections.Concurrent.ConcurrentDictionary<ServerCallContext, string> _relayed = new();
+
+    /// <summary>The volumes on which clients of this manager are at work.</summary>
+    public ICollection<string> BusyVolumes => _relayed.Values;
+
     /// <summary>Reads a state that has what the caller has just written through the leader.</summary>
     public required Func<CancellationToken, Task<StoreSnapshot>> ReadLatestAsync { private get; init; }
 
@@ -48,9 +53,7 @@ internal sealed partial class VolumeDataService(
             new() { MaxDegreeOfParallelism = MaxNodesAtOnce, CancellationToken = context.CancellationToken };
         await Parallel.ForEachAsync(asked, options, async (node, ct) =>
         {
-            NodeVolumes answer = await AskAsync(node, request, ct);
-            (answer.NodeId, answer.NodeName) = (node.Id.ToString(), node.Spec.Name);
-            VolumeAccess.Correct(view, node.Id, request.Volume, answer);
+            NodeVolumes answer = await ListAsync(view, node, request, ct);
             answer.Services.Clear();
             foreach (Volume volume in answer.Volumes)
             {
@@ -95,7 +98,15 @@ internal sealed partial class VolumeDataService(
             return;
         }
 
-        await nodes.RunAsync(StartOf(node.Id, request), requestStream, output, context.CancellationToken);
+        _relayed[context] = request.Volume;
+        try
+        {
+            await nodes.RunAsync(StartOf(node.Id, request), requestStream, output, context.CancellationToken);
+        }
+        finally
+        {
+            _relayed.TryRemove(context, out _);
+        }
     }
 
     public static ExecStart StartOf(NodeId node, VolumeRequest request) =>
@@ -114,6 +125,15 @@ internal sealed partial class VolumeDataService(
         }
 
         throw Replies.Refused(ErrorKind.Invalid, "volume_request: it has no action that users can ask for");
+    }
+
+    /// <summary>Returns a node's volumes, in line with the records.</summary>
+    internal async Task<NodeVolumes> ListAsync(StoreSnapshot view, NodeRecord node, ListNodeVolumesRequest request, CancellationToken ct)
+    {
+        NodeVolumes answer = await AskAsync(node, request, ct);
+        (answer.NodeId, answer.NodeName) = (node.Id.ToString(), node.Spec.Name);
+        VolumeAccess.Correct(view, node.Id, request.Volume, answer);
+        return answer;
     }
 
     internal async Task<NodeVolumes> AskAsync(NodeRecord node, ListNodeVolumesRequest request, CancellationToken ct)

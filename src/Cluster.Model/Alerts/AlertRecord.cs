@@ -51,6 +51,9 @@ public sealed record FiredAlert
     /// <summary>Whether the problem keeps coming back, so that the resolution waits longer.</summary>
     public bool IsFlapping { get; init; }
 
+    /// <summary>Whether it has become critical since it fired. Stored since <see cref="FeatureLevels.Fourth"/>.</summary>
+    public bool IsEscalated { get; init; }
+
     /// <summary>Whether the firing has been delivered.</summary>
     public bool IsSent { get; init; }
 
@@ -64,5 +67,11 @@ public sealed record FiredAlert
     public int PendingMessages => (IsSent ? 0 : 1) + (IsFiring ? 0 : 1);
 
     /// <summary>The id of the next message. All attempts to deliver it have the same.</summary>
-    public string MessageId => IsSent ? $"{Id}-resolved" : $"{Id}-firing";
+    public string MessageId =>
+        this switch
+        {
+            { IsSent: true } => $"{Id}-resolved",
+            { IsEscalated: true } => $"{Id}-critical",
+            _ => $"{Id}-firing",
+        };
 }

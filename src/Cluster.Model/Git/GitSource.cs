@@ -40,6 +40,9 @@ public sealed record GitSource
     /// <summary>Whether each sync removes objects that are no longer in the files.</summary>
     public bool Prunes { get; init; }
 
+    /// <summary>Whether each sync saves the volumes first. Stored since <see cref="FeatureLevels.Fourth"/>.</summary>
+    public bool TakesSnapshots { get; init; }
+
     /// <summary>Whether the repository may use what <see cref="HostAccess"/> finds.</summary>
     public bool AllowsHostAccess { get; init; }
 

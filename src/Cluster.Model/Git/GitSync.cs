@@ -34,6 +34,12 @@ public sealed record GitSync
     /// <summary>The latest attempt to deploy a commit. Null before the first.</summary>
     public GitAttempt? Attempt { get; init; }
 
+    /// <summary>
+    /// The attempt whose release is still watched, until the newer commit of <see cref="Attempt"/> is built and
+    /// supersedes it. Stored since <see cref="FeatureLevels.Fourth"/>.
+    /// </summary>
+    public GitAttempt? Overtaken { get; init; }
+
     /// <summary>What the last successful attempt deployed. Null before the first.</summary>
     public GitContent? Synced { get; init; }
 

@@ -36,6 +36,7 @@ public static class AssignmentDigest
 
         if (!assignment.Addresses.IsEmpty) Add(hash, assignment.Addresses);
         if (!assignment.Generic.IsEmpty) hash.Add(assignment.Generic);
+        if (assignment.RestartsIfUnhealthy) hash.Add("restarts if unhealthy");
         if (assignment.StopPeriods is { } periods)
         {
             hash.Add("stop periods");

@@ -34,7 +34,8 @@ public static class TemplateHash
         hash.Add(forceUpdate);
         if (!networks.IsEmpty) AddNetworks(hash, networks);
         if (!container.Secrets.IsEmpty) AddSecrets(hash, container.Secrets);
-        if (container.HealthCheck is { } check) AddHealthCheck(hash, check);
+        if (container.HealthCheck is { } check) AddCheck(hash, "health check", check);
+        if (container.Readiness is { } readiness) AddCheck(hash, "readiness check", readiness);
         if (container.DrainPeriod is { } drain) AddDrainPeriod(hash, drain);
         if (container.Privileges is var privileges && privileges != new Privileges()) AddPrivileges(hash, privileges);
         if (resources.SwapBytes is { } swap) AddSwap(hash, swap);
@@ -191,9 +192,9 @@ public static class TemplateHash
         }
     }
 
-    private static void AddHealthCheck(CanonicalHash hash, HealthCheck check)
+    private static void AddCheck(CanonicalHash hash, string kind, HealthCheck check)
     {
-        hash.Add("health check");
+        hash.Add(kind);
         hash.Add(check.Test);
         hash.AddOptional(check.Interval?.Ticks);
         hash.AddOptional(check.Timeout?.Ticks);

@@ -27,7 +27,7 @@ public sealed record DependencyGate
 
     /// <summary>
     /// Returns the dependency whose failure has stopped the service's latest change, or null. After an automatic
-    /// rollback only the update's message still names it.
+    /// rollback only the update still names it.
     /// </summary>
     public static string? FindFailed(ServiceRecord service)
     {
@@ -36,10 +36,6 @@ public sealed record DependencyGate
             return gate.Dependency;
         }
 
-        const string RolledBack = $"rolled back: {FailurePrefix}";
-        string message = service.Update?.Message ?? "";
-        return message.StartsWith(RolledBack, StringComparison.Ordinal)
-            ? message[RolledBack.Length..].Split(' ')[0]
-            : null;
+        return service.Update is { IsRollback: true } update ? update.FailedDependency : null;
     }
 }

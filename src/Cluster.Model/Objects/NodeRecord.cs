@@ -91,6 +91,9 @@ public sealed record NodeDescription
     /// <summary>The <see cref="Doctor.CgroupControllers"/> that the node lacks.</summary>
     public ValueList<string> MissingControllers { get; init; } = [];
 
+    /// <summary>The highest level that the agent knows. Stored from <see cref="FeatureLevels.Fourth"/> on; 0 for older agents.</summary>
+    public int FeatureLevel { get; init; }
+
     public const int MaxHeldVolumes = 500;
 
     /// <summary>

@@ -22,7 +22,7 @@ public sealed record StackRecord
 
     /// <summary>
     /// The deployment that made <see cref="Revision"/>. Null if it was made below <see cref="FeatureLevels.Third"/>, or
-    /// by a Docker client.
+    /// if its services were created one by one.
     /// </summary>
     public StackRelease? Release { get; init; }
 
@@ -53,4 +53,24 @@ public sealed record StackRecord
 
     /// <summary>Whether the record exists only for its <see cref="Git"/> source or its <see cref="CloneInfo"/> so far.</summary>
     public bool AwaitsFirstDeployment => Revision.Number == 0;
+
+    /// <summary>Null unless the leader runs an operation on the stack.</summary>
+    public StackLock? Lock { get; init; }
+
+    /// <summary>Why the last such operation has failed, or makes no progress. Stored since <see cref="FeatureLevels.Fourth"/>.</summary>
+    public string OperationFailure { get; init; } = "";
+
+    /// <summary>Whether changes are refused. Drills and clients of version 0.2.0 run their own steps, and store no <see cref="Lock"/>.</summary>
+    public bool IsLocked => Lock is not null || DataRollback is not null || CloneInfo is { IsStarted: false };
+
+    /// <summary>Says why the stack <see cref="IsLocked"/>.</summary>
+    public string DescribeLock() => this switch
+    {
+        { DataRollback: not null, Lock: { } held, OperationFailure: "" } =>
+            $"stack {Name} is stopped until the managers have finished the rollback with data that {held.Owner} began",
+        { DataRollback: not null } => StackSnapshots.DataRollback.Describe(Name),
+        { Lock: { Operation: StackOperation.Snapshot } held } => $"stack {Name} is locked until the snapshot for {held.Owner} is complete",
+        { Lock: { } held } => $"clone {Name} does not have its data yet: the managers are copying it for {held.Owner}",
+        _ => $"clone {Name} does not have its data yet: if its command was interrupted, run 'cluster stack rm {Name}' and clone again",
+    };
 }

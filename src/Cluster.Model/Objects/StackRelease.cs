@@ -39,20 +39,37 @@ public sealed record StackRelease
 
     /// <summary>Whether <see cref="Leftovers"/> are removed when the release succeeds.</summary>
     public bool PrunesLeftovers { get; init; }
+
+    /// <summary>Stored since <see cref="FeatureLevels.Fourth"/>, like all that follows.</summary>
+    public ReleaseOrigin Origin { get; init; }
+
+    /// <summary>The services that must run for the release to succeed, by name.</summary>
+    public ValueList<ReleaseTarget> Targets { get; init; } = [];
+
+    /// <summary>Names the other services that were not healthy when the release succeeded.</summary>
+    public ValueList<string> Warnings { get; init; } = [];
+
+    /// <summary>The request that made the release. A retry of it is told the <see cref="Changes"/>.</summary>
+    public RequestId Request { get; init; }
+
+    public ValueList<ReleaseChange> Changes { get; init; } = [];
+
+    /// <summary>Until then, further changes of a Docker client join the release, and it gets no verdict.</summary>
+    public ClusterTime OpenUntil { get; init; }
 }
 
-/// <summary>The outcome of a <see cref="StackRelease"/>.</summary>
+/// <summary>The verdict on a <see cref="StackRelease"/>. Once there is one, it never changes.</summary>
 public enum ReleaseState
 {
-    /// <summary>Some service does not match its spec yet.</summary>
+    /// <summary>There is no verdict yet.</summary>
     Deploying,
 
-    /// <summary>All services have matched their specs. Later faults do not change this.</summary>
+    /// <summary>All targets were healthy at one moment.</summary>
     Succeeded,
 
     /// <summary>An update paused or was rolled back, a job failed, or a task keeps exiting.</summary>
     Failed,
 
-    /// <summary>Another deployment began before this one had an outcome.</summary>
+    /// <summary>Another change replaced a target first.</summary>
     Superseded,
 }

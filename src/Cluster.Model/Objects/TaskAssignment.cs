@@ -34,6 +34,9 @@ public sealed record TaskAssignment
     /// <summary>The service's current stop periods, or null if they equal the template's.</summary>
     public StopPeriods? StopPeriods { get; init; }
 
+    /// <summary>Whether it is the task's turn to be stopped for failed health checks. Only tasks that have asked get it.</summary>
+    public bool RestartsIfUnhealthy { get; init; }
+
     /// <summary>The volumes behind the mounts of type cluster. Empty once the task has ended.</summary>
     public ValueList<Csi.CsiMount> CsiMounts { get; init; } = [];
 

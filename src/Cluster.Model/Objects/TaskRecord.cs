@@ -75,6 +75,12 @@ public sealed record TaskRecord
     /// <summary>Whether the task waits to start until its service's dependencies meet their conditions.</summary>
     public bool WaitsForOthers { get; init; }
 
+    /// <summary>Stored since <see cref="FeatureLevels.Fourth"/>.</summary>
+    public UnhealthyAction UnhealthyAction { get; init; }
+
+    /// <summary>Whether the task is meant to run, runs, and fails none of its checks.</summary>
+    public bool IsReady => DesiredState == TaskState.Running && Status.IsReady;
+
     /// <summary>The host-mode ports allocated to the task, in the order of the template's host-mode ports.</summary>
     public ValueList<HostPort> HostPorts
     {
@@ -159,17 +165,23 @@ public sealed record TaskStatus
     /// <summary>A progress message, such as <c>started</c>.</summary>
     public string Message { get; init; } = "";
 
-    /// <summary>
-    /// Whether the container is being stopped for failed health checks. That takes as long as the container needs to
-    /// exit.
-    /// </summary>
-    public bool IsUnhealthy => !State.IsTerminal() && Message == Unhealthy;
+    /// <summary>Stored since <see cref="FeatureLevels.Fourth"/>, and not sent by older nodes. Read <see cref="Cause"/>.</summary>
+    public TaskCause StatedCause { get; init; }
+
+    /// <summary>Decisions use this, and never the texts.</summary>
+    public TaskCause Cause => StatedCause == TaskCause.Unspecified ? ReleasedMessages.CauseOf(this) : StatedCause;
+
+    /// <summary>Whether the container runs and fails none of its checks.</summary>
+    public bool IsReady => State == TaskState.Running && Cause is not (TaskCause.NotReady or TaskCause.AwaitingRestart or TaskCause.Unhealthy);
+
+    /// <summary>Whether the container has failed its health check, and has not exited yet.</summary>
+    public bool IsUnhealthy => !State.IsTerminal() && Cause is TaskCause.Unhealthy or TaskCause.AwaitingRestart;
 
     /// <summary>
     /// Whether the task has started but does not listen yet. It gets no traffic, but the service's tasks may need to
     /// discover each other first.
     /// </summary>
-    public bool IsOpening => State == TaskState.Starting && Message == Opening;
+    public bool IsOpening => State == TaskState.Starting && Cause == TaskCause.AwaitingPort;
 
     /// <summary>The reason why the task makes no progress: an error from the scheduler or the agent.</summary>
     public string Error { get; init; } = "";
@@ -182,6 +194,9 @@ public sealed record TaskStatus
     /// for long enough to report.
     /// </summary>
     public ClusterTime DrainingSince { get; init; }
+
+    /// <summary>Since when a running task fails a check. The managers set it, from <see cref="FeatureLevels.Fourth"/> on.</summary>
+    public ClusterTime UnreadySince { get; init; }
 
     /// <summary>The host PID of the container's first process. 0 unless it is running.</summary>
     public int Pid { get; init; }

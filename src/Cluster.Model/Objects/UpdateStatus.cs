@@ -63,5 +63,19 @@ public sealed record UpdateStatus
     public bool IsPaused => State is UpdateState.Paused or UpdateState.RollbackPaused;
 
     /// <summary>Whether a user has paused the update. Only <c>service update --continue</c> resumes it.</summary>
-    public bool IsPausedOnRequest => IsPaused && Message.StartsWith(PausedOnRequest, StringComparison.Ordinal);
+    public bool IsPausedOnRequest => IsPaused && Cause == UpdateCause.User;
+
+    /// <summary>Stored since <see cref="FeatureLevels.Fourth"/>, like the next. Read <see cref="Cause"/>.</summary>
+    public UpdateCause StatedCause { get; init; }
+
+    public string StatedDependency { get; init; } = "";
+
+    /// <summary>Why the update was paused or rolled back. Decisions use this, and never the message.</summary>
+    public UpdateCause Cause => StatedCause == UpdateCause.None ? ReleasedMessages.CauseOf(this) : StatedCause;
+
+    /// <summary>The service whose failure has stopped the update, or null.</summary>
+    public string? FailedDependency => StatedDependency.Length > 0 ? StatedDependency : ReleasedMessages.FailedDependencyOf(this);
+
+    /// <summary>The message without the words that repeat the state.</summary>
+    public string Detail => ReleasedMessages.DetailOf(this);
 }

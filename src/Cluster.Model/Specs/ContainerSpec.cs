@@ -83,6 +83,12 @@ public sealed record ContainerSpec
     /// <summary>Null means the image's health check.</summary>
     public HealthCheck? HealthCheck { get; init; }
 
+    /// <summary>While this check fails, the task gets no traffic and holds updates. It is never stopped for that.</summary>
+    public HealthCheck? Readiness { get; init; }
+
+    /// <summary>Whether it has a check that managers and nodes below <see cref="FeatureLevels.Fourth"/> do not know.</summary>
+    public bool NeedsFourthLevel() => Readiness is not null || NetworkCheck.IsOne(HealthCheck);
+
     /// <summary>Null unless this is the container of a one-off task.</summary>
     public OneOffOrigin? OneOff { get; init; }
 

@@ -10,7 +10,7 @@ public sealed record HealthCheck
 
     /// <summary>
     /// Empty for the image's check, <c>NONE</c> for no check, <c>CMD</c> followed by a program and its arguments, or
-    /// <c>CMD-SHELL</c> followed by a shell command.
+    /// <c>CMD-SHELL</c> followed by a shell command. See also <see cref="NetworkCheck"/>.
     /// </summary>
     public ValueList<string> Test { get; init; } = [];
 

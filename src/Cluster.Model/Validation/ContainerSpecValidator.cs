@@ -42,7 +42,8 @@ internal static class ContainerSpecValidator
         ?? OomScore(container.OomScoreAdj)
         ?? AddedField.Validate(container.AddedFields())
         ?? SecretReferenceValidator.Validate(container.Secrets, container.Mounts, container.Env)
-        ?? HealthCheckValidator.Validate(container.HealthCheck);
+        ?? HealthCheckValidator.Validate(container.HealthCheck)
+            ?? HealthCheckValidator.ValidateReadiness(container.Readiness);
 
     private static ClusterError? Image(string image)
     {

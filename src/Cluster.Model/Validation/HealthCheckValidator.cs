@@ -20,12 +20,22 @@ internal static class HealthCheckValidator
             ?? Span("start interval", check.StartInterval);
     }
 
+    public static ClusterError? ValidateReadiness(HealthCheck? check) => check switch
+    {
+        null => null,
+        { Test: [] or ["NONE", ..] } => ClusterError.Invalid("a readiness check needs a command, an HTTP path or a TCP port"),
+        { StartPeriod: not null } or { StartInterval: not null } =>
+            ClusterError.Invalid("a readiness check has no start period or start interval, because it never stops a task: leave them out"),
+        _ => Validate(check) is { } error ? error with { Message = $"readiness check: {error.Message}" } : null,
+    };
+
     private static ClusterError? Test(HealthCheck check) => check.Test.Items switch
     {
         [] => null,
         ["NONE"] when check == new HealthCheck { Test = check.Test } => null,
         ["NONE"] => ClusterError.Invalid("a health check of NONE cannot have intervals, timeouts or retries: leave them out"),
         ["CMD" or "CMD-SHELL", _, ..] => null,
+        _ when NetworkCheck.IsOne(check) => NetworkCheck.Parse(check.Test).Error,
         _ => ClusterError.Invalid(
             "invalid health check: you can use CMD with a program and its arguments, CMD-SHELL with one line, and NONE"),
     };

@@ -28,7 +28,8 @@ public static class StandaloneSpecValidator
         Name(spec.Name)
         ?? Missing(spec)
         ?? Csi.CsiVolumeSpecValidator.RefuseOutsideServices(spec.Container)
-        ?? ServiceSpecValidator.Validate(new ServiceSpec
+        ?? (spec.Container.NeedsFourthLevel() ? ClusterError.Invalid("readiness, HTTP and TCP checks are only for services") : null)
+            ?? ServiceSpecValidator.Validate(new ServiceSpec
         {
             Name = SomeService,
             Container = spec.Container with { Env = [.. spec.Container.Env.Select(WithValue)] },

@@ -13,6 +13,9 @@ namespace Cluster.Proxy.Http;
 internal sealed class Forwarding(ProxiedRequest proxied, HttpContext context, LiveRoute route, TimeProvider time) : HttpTransformer
 {
     private const int MaxAttempts = 3;
+
+    /// <summary>The client of a longer request may have left because its own upload was slow.</summary>
+    private const int SmallBodyBytes = 64 << 10;
     private const string Hsts = "Strict-Transport-Security";
 
     /// <summary>Safe only together with <see cref="OutgoingRequestCheck"/>.</summary>
@@ -23,6 +26,9 @@ internal sealed class Forwarding(ProxiedRequest proxied, HttpContext context, Li
 
     /// <summary>A request whose client gives up after this time counts as a slow response of the task.</summary>
     private static readonly TimeSpan LeastAbandoned = TimeSpan.FromSeconds(1);
+
+    /// <summary>A client's timeout of one second begins before the proxy has the request.</summary>
+    private static readonly TimeSpan LeastTimeout = TimeSpan.FromMilliseconds(900);
 
     private static readonly ForwarderRequestConfig Usual = ConfigOf(RequestTimeout, isHttp2: false);
 
@@ -93,10 +99,7 @@ internal sealed class Forwarding(ProxiedRequest proxied, HttpContext context, Li
             {
                 proxied.Reason = ForwardingFailure.ClientLeft;
                 context.Response.StatusCode = StatusCodes.Status499ClientClosedRequest;
-
-                // A task that hangs must show in its figures. It is no failure, because long polls end this way too.
-                if (time.GetElapsedTime(_attemptBegan) is var waited && waited >= LeastAbandoned)
-                    task.Counters.Response(StatusCodes.Status499ClientClosedRequest, waited);
+                CountAbandoned(task, mayTimeOut: !isStream && (!hasBody || request.ContentLength <= SmallBodyBytes));
                 return;
             }
 
@@ -111,6 +114,16 @@ internal sealed class Forwarding(ProxiedRequest proxied, HttpContext context, Li
         }
 
         await (proxied.Backend is null ? proxied.ExplainAsync(status, reason) : proxied.RespondAsync(status, reason));
+    }
+
+    /// <summary>For the task it is a slow response. For the service it is a failure, unless it may have been a long poll.</summary>
+    private void CountAbandoned(Backend task, bool mayTimeOut)
+    {
+        TimeSpan waited = time.GetElapsedTime(_attemptBegan);
+        if (waited >= LeastAbandoned) task.Counters.Response(StatusCodes.Status499ClientClosedRequest, waited);
+        if (!mayTimeOut || waited < LeastTimeout || !route.Tasks.Times.IsOverdue(context.Request, waited)) return;
+        route.Tasks.Counters.Response(StatusCodes.Status499ClientClosedRequest, waited);
+        route.Tasks.Counters.Error();
     }
 
     /// <summary>
@@ -151,6 +164,7 @@ internal sealed class Forwarding(ProxiedRequest proxied, HttpContext context, Li
         _isAnswered = true;
         route.Tasks.Answered.Add(proxied.Target);
         long now = time.GetTimestamp();
+        route.Tasks.Times.Add(httpContext.Request, time.GetElapsedTime(_attemptBegan, now));
         task.Counters.Response((int)proxyResponse.StatusCode, time.GetElapsedTime(_attemptBegan, now));
         route.Tasks.Counters.Response((int)proxyResponse.StatusCode, time.GetElapsedTime(proxied.Began, now));
         IHeaderDictionary headers = httpContext.Response.Headers;

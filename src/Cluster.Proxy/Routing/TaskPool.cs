@@ -36,6 +36,8 @@ internal sealed class TaskPool(string service, TimeProvider time)
 
     public AnsweredTargets Answered { get; } = new();
 
+    public ResponseTimes Times { get; } = new();
+
     public IEnumerable<V1.ProxyCounters> ReadCounters() =>
         _tasks.Select(task => task.Counters.Read(service, task.Id, inProgress: task.Load - 1, probeStatus: task.Probe.Status))
             .Prepend(Counters.Read(service, "", waiting: Waiting.Count));

@@ -55,6 +55,12 @@ internal static class RestartRules
             yield return $"service {service.Name} is being updated: wait until that ends";
         }
 
+        // An operation that has failed may need the restart.
+        foreach (var stack in state.Stacks.Where(static stack => stack is { Lock: not null, OperationFailure: "" }))
+        {
+            yield return stack.DescribeLock();
+        }
+
         if (!state.Info.NextRootCertificateDer.IsEmpty)
         {
             yield return "the CA is being rotated: wait until that ends";

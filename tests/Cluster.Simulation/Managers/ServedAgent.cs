@@ -42,7 +42,8 @@ internal sealed partial class ServedAgent : IAgentStream
     void IAgentStream.Welcome(AgentSession session, IEnumerable<string> managers, DesiredIdentity identity)
     {
         _world.Counts.Add(Control.IsLeading ? "session: on the leader" : "session: on a follower");
-        _connection.SayToAgent(new SessionWelcome(session.Id, session.HeartbeatPeriod, identity.Incarnation, [.. managers], identity));
+        _connection.SayToAgent(
+            new SessionWelcome(session.Id, session.HeartbeatPeriod, identity.Incarnation, [.. managers], identity, session.FeatureLevel));
         PlanWrite();
     }
 

@@ -49,13 +49,13 @@ public sealed class GlobalServiceCommandTests : IAsyncLifetime
         var paused = Records.Node(Records.M1, "m1").ToModel();
         paused = paused with { Spec = paused.Spec with { Availability = Cluster.Model.States.NodeAvailability.Pause } };
         ServiceProgress progress = new(Global().ToModel(), [], [node, paused]);
-        Assert.Equal((1, false), (progress.Wanted, progress.IsConverged));
-        progress.Put(OnNode(1, Records.W1, TaskState.Running).ToModel());
-        Assert.True(progress.IsConverged);
-        progress.Put(paused with { Spec = node.Spec });
-        Assert.Equal((2, false), (progress.Wanted, progress.IsConverged));
-        progress.Put(paused with { Spec = node.Spec, Description = paused.Description with { Architecture = "arm64" } });
-        Assert.Equal((1, true), (progress.Wanted, progress.IsConverged));
+        Assert.Equal((1, false), (progress.Rollout.Wanted, progress.IsConverged()));
+        progress.Apply(new() { Task = OnNode(1, Records.W1, TaskState.Running) });
+        Assert.True(progress.IsConverged());
+        progress.Apply(new() { Node = (paused with { Spec = node.Spec }).ToProto() });
+        Assert.Equal((2, false), (progress.Rollout.Wanted, progress.IsConverged()));
+        progress.Apply(new() { Node = (paused with { Spec = node.Spec, Description = paused.Description with { Architecture = "arm64" } }).ToProto() });
+        Assert.Equal((1, true), (progress.Rollout.Wanted, progress.IsConverged()));
     }
 
     [Fact]
@@ -80,10 +80,10 @@ public sealed class GlobalServiceCommandTests : IAsyncLifetime
         var current = OnNode(1, Records.W1, TaskState.Running).ToModel();
         var outdated = current with { Template = new Cluster.Model.Ids.TemplateId(9) };
         var otherPlatform = node with { Description = node.Description with { Architecture = "arm64" } };
-        Assert.Equal([node], new ServiceProgress(Global().ToModel(), [outdated], [node]).LeftOut);
-        Assert.Empty(new ServiceProgress(Global().ToModel(), [current], [node]).LeftOut);
-        Assert.Empty(new ServiceProgress(Global().ToModel(), [], [otherPlatform]).LeftOut);
-        Assert.Empty(new ServiceProgress(Records.Web(1).ToModel(), [], [node]).LeftOut);
+        Assert.Equal([node], new ServiceProgress(Global().ToModel(), [outdated], [node]).Rollout.LeftOut);
+        Assert.Empty(new ServiceProgress(Global().ToModel(), [current], [node]).Rollout.LeftOut);
+        Assert.Empty(new ServiceProgress(Global().ToModel(), [], [otherPlatform]).Rollout.LeftOut);
+        Assert.Empty(new ServiceProgress(Records.Web(1).ToModel(), [], [node]).Rollout.LeftOut);
     }
 
     private static Service Global()

@@ -104,11 +104,11 @@ public sealed class JobCommandTests : IAsyncLifetime
                 Records.Task(6, 2, TaskState.Running).ToModel(),
             ],
             []);
-        Assert.Equal((1, false, false), (progress.Done, progress.IsConverged, progress.GivenUp is not null));
-        progress.Put(Records.Task(7, 2, TaskState.Complete, TaskState.Shutdown).ToModel());
-        Assert.Equal((2, true), (progress.Done, progress.IsConverged));
-        progress.Put(Records.Task(8, 2, TaskState.Failed, TaskState.Shutdown).ToModel());
-        Assert.NotNull(progress.GivenUp);
+        Assert.Equal((1, false, false), (progress.Rollout.Done, progress.IsConverged(), progress.GivenUp() is not null));
+        progress.Apply(new() { Task = Records.Task(7, 2, TaskState.Complete, TaskState.Shutdown) });
+        Assert.Equal((2, true), (progress.Rollout.Done, progress.IsConverged()));
+        progress.Apply(new() { Task = Records.Task(8, 2, TaskState.Failed, TaskState.Shutdown) });
+        Assert.NotNull(progress.GivenUp());
     }
 
     private static Service Job()

@@ -12,29 +12,31 @@ namespace Cluster.UnitTests.Cli;
 
 public sealed class ServiceProgressTests
 {
+    private static readonly NodeRecord[] Nodes = [Records.Node(Records.M1, "m1").ToModel(), Records.Node(Records.W1, "w1").ToModel()];
+
     [Fact]
     public void Converges_when_every_slot_runs_the_current_template()
     {
-        Assert.True(Progress(2, Task(1, 1, TaskState.Running), Task(2, 2, TaskState.Running)).IsConverged);
-        Assert.False(Progress(2, Task(1, 1, TaskState.Running)).IsConverged);
-        Assert.False(Progress(2, Task(1, 1, TaskState.Running), Task(2, 2, TaskState.Preparing)).IsConverged);
-        Assert.False(Progress(1, Task(1, 1, TaskState.Running) with { Template = new Cluster.Model.Ids.TemplateId(9) }).IsConverged);
-        Assert.True(Progress(0).IsConverged);
+        Assert.True(Progress(2, Task(1, 1, TaskState.Running), Task(2, 2, TaskState.Running)).IsConverged());
+        Assert.False(Progress(2, Task(1, 1, TaskState.Running)).IsConverged());
+        Assert.False(Progress(2, Task(1, 1, TaskState.Running), Task(2, 2, TaskState.Preparing)).IsConverged());
+        Assert.False(Progress(1, Task(1, 1, TaskState.Running) with { Template = new Cluster.Model.Ids.TemplateId(9) }).IsConverged());
+        Assert.True(Progress(0).IsConverged());
     }
 
     [Fact]
     public void Counts_only_the_newest_task_of_a_slot()
     {
-        Assert.True(Progress(1, Task(1, 1, TaskState.Failed, TaskState.Shutdown), Task(2, 1, TaskState.Running)).IsConverged);
-        Assert.False(Progress(1, Task(1, 1, TaskState.Running), Task(2, 1, TaskState.Ready, TaskState.Ready)).IsConverged);
+        Assert.True(Progress(1, Task(1, 1, TaskState.Failed, TaskState.Shutdown), Task(2, 1, TaskState.Running)).IsConverged());
+        Assert.False(Progress(1, Task(1, 1, TaskState.Running), Task(2, 1, TaskState.Ready, TaskState.Ready)).IsConverged());
     }
 
     [Fact]
     public void Is_not_there_while_what_is_not_wanted_still_runs()
     {
-        Assert.False(Progress(1, Task(1, 1, TaskState.Running), Task(2, 2, TaskState.Running, TaskState.Remove)).IsConverged);
-        Assert.False(Progress(1, Task(1, 1, TaskState.Running), Task(2, 2, TaskState.Running)).IsConverged);
-        Assert.True(Progress(1, Task(1, 1, TaskState.Running), Task(2, 2, TaskState.Shutdown, TaskState.Shutdown)).IsConverged);
+        Assert.False(Progress(1, Task(1, 1, TaskState.Running), Task(2, 2, TaskState.Running, TaskState.Remove)).IsConverged());
+        Assert.False(Progress(1, Task(1, 1, TaskState.Running), Task(2, 2, TaskState.Running)).IsConverged());
+        Assert.True(Progress(1, Task(1, 1, TaskState.Running), Task(2, 2, TaskState.Shutdown, TaskState.Shutdown)).IsConverged());
     }
 
     [Fact]
@@ -42,18 +44,18 @@ public sealed class ServiceProgressTests
     {
         TaskRecord[] tasks =
             [Task(1, 1, TaskState.Running, TaskState.Shutdown), Task(2, 1, TaskState.Running) with { NodeId = NodeId.Parse(Records.M1) }];
-        Assert.False(Progress(1, tasks).IsConverged);
+        Assert.False(Progress(1, tasks).IsConverged());
         NodeRecord node = Records.Node(Records.W1, "w1").ToModel();
         NodeRecord down = node with { Status = node.Status with { State = Cluster.Model.States.NodeState.Down } };
-        ServiceProgress progress = new(Records.Web(1).ToModel(), tasks, [down]);
-        Assert.True(progress.IsConverged);
+        ServiceProgress progress = new(Records.Web(1).ToModel(), tasks, [down, Nodes[0]]);
+        Assert.True(progress.IsConverged());
 
         // Nor is what it said last that it runs worth anything.
-        Assert.False(new ServiceProgress(Records.Web(1).ToModel(), [Task(1, 1, TaskState.Running)], [down]).IsConverged);
-        progress.Put(node);
-        Assert.False(progress.IsConverged);
-        progress.Delete(node.Id);
-        Assert.True(progress.IsConverged);
+        Assert.False(new ServiceProgress(Records.Web(1).ToModel(), [Task(1, 1, TaskState.Running)], [down, Nodes[0]]).IsConverged());
+        progress.Apply(new() { Node = node.ToProto() });
+        Assert.False(progress.IsConverged());
+        progress.Apply(new() { Node = node.ToProto(), Deleted = true });
+        Assert.True(progress.IsConverged());
     }
 
     [Fact]
@@ -62,26 +64,26 @@ public sealed class ServiceProgressTests
         Service once = Records.Web(1);
         once.Spec.Restart = new RestartPolicy { Condition = RestartCondition.None };
         TaskRecord ended = Task(1, 1, TaskState.Complete, TaskState.Shutdown);
-        Assert.True(new ServiceProgress(once.ToModel(), [ended], []).IsConverged);
-        Assert.False(Progress(1, ended).IsConverged);
+        Assert.True(new ServiceProgress(once.ToModel(), [ended], Nodes).IsConverged());
+        Assert.False(Progress(1, ended).IsConverged());
     }
 
     [Fact]
     public void Gives_up_when_nothing_follows_a_task_that_failed()
     {
         TaskRecord failed = Task(1, 1, TaskState.Failed, TaskState.Shutdown);
-        Assert.Same(failed, Progress(1, failed).GivenUp);
-        Assert.Null(Progress(1, Task(1, 1, TaskState.Failed)).GivenUp);
-        Assert.Null(Progress(1, failed, Task(2, 1, TaskState.Ready, TaskState.Ready)).GivenUp);
+        Assert.Same(failed, Progress(1, failed).GivenUp());
+        Assert.Null(Progress(1, Task(1, 1, TaskState.Failed)).GivenUp());
+        Assert.Null(Progress(1, failed, Task(2, 1, TaskState.Ready, TaskState.Ready)).GivenUp());
 
         // With the policy 'any', also one that succeeded is missed.
         TaskRecord complete = Task(1, 1, TaskState.Complete, TaskState.Shutdown);
-        Assert.Same(complete, Progress(1, complete).GivenUp);
+        Assert.Same(complete, Progress(1, complete).GivenUp());
         Service once = Records.Web(1);
         once.Spec.Restart = new RestartPolicy { Condition = RestartCondition.None };
-        Assert.Null(new ServiceProgress(once.ToModel(), [complete], []).GivenUp);
+        Assert.Null(new ServiceProgress(once.ToModel(), [complete], Nodes).GivenUp());
         once.Update = new Cluster.Api.V1.UpdateStatus { State = UpdateState.Updating };
-        Assert.Null(new ServiceProgress(once.ToModel(), [failed], []).GivenUp);
+        Assert.Null(new ServiceProgress(once.ToModel(), [failed], Nodes).GivenUp());
     }
 
     [Fact]
@@ -89,11 +91,11 @@ public sealed class ServiceProgressTests
     {
         TaskRecord running = Task(5, 1, TaskState.Running);
         ServiceProgress progress = Progress(1, running);
-        progress.Put(running with { Meta = running.Meta with { Version = 3 }, Status = new() });
-        Assert.True(progress.IsConverged);
-        progress.Put(running with { Meta = running.Meta with { Version = 6 }, Status = new() });
-        Assert.False(progress.IsConverged);
-        progress.Delete(running.Id);
+        progress.Apply(new() { Task = (running with { Meta = running.Meta with { Version = 3 }, Status = new() }).ToProto() });
+        Assert.True(progress.IsConverged());
+        progress.Apply(new() { Task = (running with { Meta = running.Meta with { Version = 6 }, Status = new() }).ToProto() });
+        Assert.False(progress.IsConverged());
+        progress.Apply(new() { Task = running.ToProto(), Deleted = true });
         Assert.Empty(progress.Slots());
     }
 
@@ -102,8 +104,8 @@ public sealed class ServiceProgressTests
     public void A_task_that_was_given_up_for_the_one_before_does_not_count()
     {
         ServiceProgress progress = Progress(1, Task(1, 1, TaskState.Running), Task(2, 1, TaskState.Rejected, TaskState.Shutdown));
-        Assert.Null(progress.GivenUp);
-        Assert.True(progress.IsConverged);
+        Assert.Null(progress.GivenUp());
+        Assert.True(progress.IsConverged());
     }
 
     [Fact]
@@ -148,7 +150,7 @@ public sealed class ServiceProgressTests
     private static CliContext Terminal(StringWriter screen, int width) =>
         new() { RawOutput = TextWriter.Null, RawError = screen, IsTerminal = true, Width = () => width };
 
-    private static ServiceProgress Progress(int replicas, params TaskRecord[] tasks) => new(Records.Web(replicas).ToModel(), tasks, []);
+    private static ServiceProgress Progress(int replicas, params TaskRecord[] tasks) => new(Records.Web(replicas).ToModel(), tasks, Nodes);
 
     private static TaskRecord Task(int number, int slot, TaskState state, TaskState desired = TaskState.Running) =>
         Records.Task(number, slot, state, desired).ToModel();

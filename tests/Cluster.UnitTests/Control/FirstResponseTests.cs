@@ -1,5 +1,7 @@
+using Cluster.Control;
 using Cluster.Control.Orchestrator;
 using Cluster.Control.Scaling;
+using Cluster.Model.Health;
 using Cluster.Model.Objects;
 using Cluster.Model.Routes;
 using Cluster.Model.Scaling;
@@ -16,7 +18,7 @@ public sealed class FirstResponseTests : UpdateTests
 
     public FirstResponseTests() => Scene.AddNode();
 
-    private ServiceOutcome Outcome => ServiceOutcome.Of(Scene.State, Service, default, Scene.Now);
+    private Rollout Outcome => Scene.State.RolloutOf(Service, new(Service.Revision.Number));
 
     [Theory]
     [InlineData(200)]
@@ -26,10 +28,10 @@ public sealed class FirstResponseTests : UpdateTests
     {
         Create();
         Pass(5, ProbeStatus.Unknown);
-        Assert.Equal(ReleaseState.Deploying, Outcome.State);
+        Assert.Equal(RolloutStage.AwaitingResponse, Outcome.Stage);
 
         Pass(1, status);
-        Assert.Equal(ReleaseState.Succeeded, Outcome.State);
+        Assert.Equal(RolloutStage.Reached, Outcome.Stage);
         Assert.Null(ClusterLoad.WatchOf(Service));
     }
 
@@ -40,10 +42,10 @@ public sealed class FirstResponseTests : UpdateTests
     {
         Create();
         Pass(55, status);
-        Assert.Equal(ReleaseState.Deploying, Outcome.State);
+        Assert.Equal(RolloutStage.AwaitingResponse, Outcome.Stage);
 
         Pass(10, status);
-        Assert.Equal(ReleaseState.Failed, Outcome.State);
+        Assert.Equal(RolloutStage.NoResponse, Outcome.Stage);
         Assert.EndsWith(
             $"failed the test requests for 1m0s with {description}",
             Outcome.Reason,
@@ -52,7 +54,7 @@ public sealed class FirstResponseTests : UpdateTests
         Assert.Equal(1, Running());
 
         Pass(2, 200);
-        Assert.Equal(ReleaseState.Succeeded, Outcome.State);
+        Assert.Equal(RolloutStage.Reached, Outcome.Stage);
     }
 
     [Fact]
@@ -70,13 +72,13 @@ public sealed class FirstResponseTests : UpdateTests
         Pass(65, 500);
         Scene.Loops.Rebuild(Scene.State);
         Pass(30, ProbeStatus.Unknown);
-        Assert.Equal(ReleaseState.Failed, Outcome.State);
+        Assert.Equal(RolloutStage.NoResponse, Outcome.Stage);
 
         Scene.UpdateImage(Web, "lab/web:2");
         Pass(40, 500);
-        Assert.Equal(ReleaseState.Deploying, Outcome.State);
+        Assert.Equal(RolloutStage.AwaitingResponse, Outcome.Stage);
         Pass(40, 500);
-        Assert.Equal(ReleaseState.Failed, Outcome.State);
+        Assert.Equal(RolloutStage.NoResponse, Outcome.Stage);
     }
 
     [Fact]
@@ -84,9 +86,9 @@ public sealed class FirstResponseTests : UpdateTests
     {
         Create(static spec => spec with { Update = new UpdatePolicy { Monitor = TimeSpan.FromMinutes(3) } });
         Pass(170, 503);
-        Assert.Equal(ReleaseState.Deploying, Outcome.State);
+        Assert.Equal(RolloutStage.AwaitingResponse, Outcome.Stage);
         Pass(20, 503);
-        Assert.Equal(ReleaseState.Failed, Outcome.State);
+        Assert.Equal(RolloutStage.NoResponse, Outcome.Stage);
     }
 
     [Fact]
@@ -95,7 +97,7 @@ public sealed class FirstResponseTests : UpdateTests
         Create();
         Scene.AgentsObey();
         Scene.Advance(TimeSpan.FromSeconds(15));
-        Assert.Equal(ReleaseState.Succeeded, Outcome.State);
+        Assert.Equal(RolloutStage.Reached, Outcome.Stage);
     }
 
     [Fact]
@@ -104,7 +106,7 @@ public sealed class FirstResponseTests : UpdateTests
         Placement nowhere = new() { Constraints = ["node.labels.edge==true"] };
         Create(spec => spec with { Mode = ServiceMode.Global, Placement = nowhere });
         Scene.Settle();
-        Assert.Equal(ReleaseState.Succeeded, Outcome.State);
+        Assert.Equal(RolloutStage.Reached, Outcome.Stage);
     }
 
     [Fact]

@@ -1,6 +1,8 @@
+using Cluster.Control;
 using Cluster.Control.Api;
 using Cluster.Control.Orchestrator;
 using Cluster.Control.Scaling;
+using Cluster.Model.Health;
 using Cluster.Model.Objects;
 using Cluster.Model.Routes;
 using Cluster.Model.Scaling;
@@ -63,7 +65,7 @@ public sealed class ResponseCheckTests : UpdateTests
         Assert.Equal(UpdateState.Paused, Update.State);
         Assert.Single(New());
         Assert.Equal(Update.Message, RevisionHistory.Of(Scene.State, Service).Last().Outcome);
-        Assert.Equal(ReleaseState.Failed, ServiceOutcome.Of(Scene.State, Service, default, Scene.Now).State);
+        Assert.Equal(RolloutStage.UpdateFailed, Scene.State.RolloutOf(Service, new(Service.Revision.Number)).Stage);
 
         Scene.Update(Web, static spec => spec);
         Pass(40);
@@ -118,8 +120,7 @@ public sealed class ResponseCheckTests : UpdateTests
         Assert.Equal(UpdateState.Completed, Update.State);
         Assert.StartsWith(TooLittle, Update.Warning, StringComparison.Ordinal);
         Assert.Equal(Update.Warning, RevisionHistory.Of(Scene.State, Service).Last().Outcome);
-        ServiceOutcome outcome = ServiceOutcome.Of(Scene.State, Service, default, Scene.Now);
-        Assert.Equal(new ServiceOutcome(ReleaseState.Succeeded, $"service web: {Update.Warning}"), outcome);
+        Assert.Equal(RolloutStage.Reached, Scene.State.RolloutOf(Service, new(Service.Revision.Number)).Stage);
     }
 
     [Fact]

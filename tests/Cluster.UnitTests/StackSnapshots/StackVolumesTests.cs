@@ -1,8 +1,8 @@
+using Cluster.Api.Codec;
 using Cluster.Api.V1;
-using Cluster.Cli.Stacks.Snapshots;
-using Cluster.Client.CommandLine;
-using Cluster.Client.Volumes;
+using Cluster.Manager.StackOperations;
 using Cluster.Model.Objects;
+using Grpc.Core;
 using Xunit;
 using Mount = Cluster.Model.Specs.Mount;
 using MountType = Cluster.Model.States.MountType;
@@ -12,7 +12,7 @@ namespace Cluster.UnitTests.StackSnapshots;
 
 public sealed class StackVolumesTests
 {
-    private readonly VolumeNode[] _nodes =
+    private readonly NodeVolumes[] _nodes =
     [
         NodeOf("a", "db", "part-1", "cache", "nfs", "other"),
         NodeOf("b", "db", "part-2", "cache"),
@@ -25,7 +25,7 @@ public sealed class StackVolumesTests
 
         Assert.Equal(
             ["cache a", "cache b", "db b", "part-1 a", "part-2 b"],
-            found.Volumes.Select(static one => $"{one.Name} {one.Node.Name}")
+            found.Volumes.Select(static one => $"{one.Name} {one.Node.NodeName}")
         );
         Assert.Equal(["report"], found.Volumes.SelectMany(static one => one.OtherServices));
         Assert.Equal("/data of service share is a network share or a device", Assert.Single(found.Skipped).ToString());
@@ -35,10 +35,10 @@ public sealed class StackVolumesTests
     [Fact]
     public void Data_that_is_missing_or_unreachable_is_an_obstacle()
     {
-        _nodes[0].Found.Error = "it is down";
-        _nodes[1].Found.Volumes.RemoveAt(0);
+        _nodes[0].Error = "it is down";
+        _nodes[1].Volumes.RemoveAt(0);
 
-        string error = Assert.Throws<CliException>(Find().RequireAvailable).Message;
+        string error = Assert.Throws<RpcException>(Find().RequireAvailable).Message;
         Assert.Contains("volume cache is on node a, but it is down", error, StringComparison.Ordinal);
         Assert.Contains("the data of volume db is missing", error, StringComparison.Ordinal);
     }
@@ -61,11 +61,11 @@ public sealed class StackVolumesTests
                 },
             },
         };
-        CliException error = Assert.Throws<CliException>(() => new RollbackVolumes(Find(), target));
+        RpcException error = Assert.Throws<RpcException>(() => new RollbackVolumes(Find(), target.ToModel()));
         Assert.Contains(reason, error.Message, StringComparison.Ordinal);
     }
 
-    private static VolumeNode NodeOf(string name, params string[] volumes)
+    private static NodeVolumes NodeOf(string name, params string[] volumes)
     {
         NodeVolumes found = new() { NodeId = name, NodeName = name };
         found.Volumes.Add(
@@ -75,7 +75,7 @@ public sealed class StackVolumesTests
                 Identity = new() { Id = "id" },
             })
         );
-        return new VolumeNode(null!, found, IsHere: false);
+        return found;
     }
 
     private static ServiceRecord ServiceOf(

@@ -20,26 +20,6 @@ internal sealed class DependencyFlags : SpecFlags
             static dependency => dependency.Service),
     };
 
-    /// <summary>Notes each dependency on the health of a service that defines no health check.</summary>
-    public static async Task NoteMissingChecksAsync(
-        DaemonConnection daemon, CliContext context, IEnumerable<ServiceDependency> dependencies, CancellationToken ct)
-    {
-        foreach (ServiceDependency other in dependencies)
-        {
-            if (other.Condition != DependencyCondition.Healthy) continue;
-            if (await daemon.FindServiceAsync(other.Service, daemon.Briefly(ct)) is not { } service) continue;
-            if (NoteOf(service.ToModel().Spec) is { } note) await context.Error.WriteLineAsync(note);
-        }
-    }
-
-    private static string? NoteOf(ServiceSpec other) => other.Container.HealthCheck?.Test switch
-    {
-        null or [] => $"note: {other.Name} sets no health check (--health-cmd): "
-            + "unless its image has one, it counts as healthy as soon as it runs",
-        ["NONE", ..] => $"note: the health check of {other.Name} is turned off: it counts as healthy as soon as it runs",
-        _ => null,
-    };
-
     private static ServiceDependency Parse(string text)
     {
         string[] parts = text.Split('=', 2);

@@ -7,7 +7,7 @@ internal sealed class HealthFlags : SpecFlags
 {
     private const string Nothing = "NONE";
 
-    private readonly Option<string> _command;
+    private readonly CheckTestFlags _test;
     private readonly Option<string> _interval;
     private readonly Option<string> _timeout;
     private readonly Option<int?> _retries;
@@ -15,10 +15,13 @@ internal sealed class HealthFlags : SpecFlags
     private readonly Option<string> _startInterval;
     private readonly Option<bool> _no;
 
-    public HealthFlags(bool isUpdate)
+    public HealthFlags(bool isUpdate, bool isService = true)
         : base(isUpdate)
     {
-        _command = Text("--health-cmd", "Shell command that checks the container's health");
+        _test = new(
+            Text("--health-cmd", "Shell command that checks the container's health"),
+            isService ? Text("--health-http", "Check the health with an HTTP request to [PORT][/PATH], such as 8080/healthz") : null,
+            isService ? Text("--health-tcp", "Check the health by connecting to this TCP port") : null);
         _interval = Text("--health-interval", "Time between checks (default: from the image, or 30s)");
         _timeout = Text("--health-timeout", "Maximum time for one check (default: from the image, or 30s)");
         _retries = Number("--health-retries", "Consecutive failures needed to report unhealthy (default: from the image, or 3)");
@@ -44,7 +47,7 @@ internal sealed class HealthFlags : SpecFlags
         HealthCheck check = present is null || present.Test == [Nothing] ? new HealthCheck() : present;
         check = new HealthCheck
         {
-            Test = ValueOr(flags, _command, check.Test, text => text.Length == 0 ? [] : ["CMD-SHELL", text]),
+            Test = _test.Read(flags) ?? check.Test,
             Interval = ValueOr(flags, _interval, check.Interval, Span),
             Timeout = ValueOr(flags, _timeout, check.Timeout, Span),
             Retries = IsGiven(flags, _retries) ? (flags.GetValue(_retries) is { } retries and not 0 ? retries : null) : check.Retries,
@@ -55,5 +58,5 @@ internal sealed class HealthFlags : SpecFlags
     }
 
     /// <summary>As in Docker, 0 means the image's value.</summary>
-    private static TimeSpan? Span(string text) => GoDuration.Parse(text).OrFail() is { Ticks: > 0 } span ? span : null;
+    public static TimeSpan? Span(string text) => GoDuration.Parse(text).OrFail() is { Ticks: > 0 } span ? span : null;
 }

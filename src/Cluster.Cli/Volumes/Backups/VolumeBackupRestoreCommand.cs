@@ -225,6 +225,6 @@ internal sealed class VolumeBackupRestoreCommand : VolumeBackupCommand
         // The node has yet to report the volume, or the lease of the former node has yet to end.
         static bool MayPass(RpcException e) =>
             e.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded
-            || e.Status.Detail.Contains("try again", StringComparison.Ordinal);
+            || e.Reason() == Model.ErrorReasons.NotYet;
     }
 }

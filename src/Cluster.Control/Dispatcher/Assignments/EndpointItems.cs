@@ -112,7 +112,7 @@ internal static class EndpointItems
         TaskTraffic traffic = task.DesiredState == TaskState.Running && node is { Status.State: not NodeState.Down }
             ? TaskTraffic.Of(view.GetService(task.ServiceId), task)
             : TaskTraffic.None;
-        bool works = task.Status is { State: TaskState.Running, IsUnhealthy: false };
+        bool works = task.Status.IsReady || task is { UnhealthyAction: UnhealthyAction.Serve, Status.Cause: TaskCause.AwaitingRestart };
         return new()
         {
             Id = task.Id,

@@ -131,7 +131,7 @@ internal sealed record NodeItems(ItemGroup Items, ValueList<NetworkId> Networks,
 
     private static bool IsNews(StoreView view, TaskRecord before, TaskRecord after) =>
         before.NodeId != after.NodeId || before.ShownDesiredState != after.ShownDesiredState || IsIn(before) != IsIn(after)
-            || before.Addresses.Count < after.Addresses.Count
+            || before.Addresses.Count < after.Addresses.Count || before.UnhealthyAction != after.UnhealthyAction
             || (before.IsLive() != after.IsLive() && HasNeeds(view, after));
 
     /// <summary>Whether the node holds items for the task that it can drop once the task has terminated.</summary>
@@ -159,6 +159,7 @@ internal sealed record NodeItems(ItemGroup Items, ValueList<NetworkId> Networks,
             Addresses = task.Addresses,
             Generic = task.Generic,
             Volumes = task.Volumes,
+            RestartsIfUnhealthy = task.UnhealthyAction == UnhealthyAction.Restart,
             CsiMounts = Csi.CsiAssignments.Of(view, task),
             StopPeriods = StopPeriods.Of(service.Spec.Container) is var periods && periods != StopPeriods.Of(template.Container) ? periods : null,
         };

@@ -16,6 +16,12 @@ internal static class CloneRules
             {
                 JudgesHostFields = true,
                 Check = CheckCreation,
+                Verify = static (call, request) =>
+                    call.VerifyAsync(
+                        request is { CopyVolumes: true, DryRun: false, Changed: { } file }
+                            ? [.. file.Services.Select(SpecCodec.ToModel)]
+                            : []
+                    ),
             },
             new ScopeRule<StartCloneRequest, Stack>("Clones/StartClone")
             {
@@ -39,12 +45,15 @@ internal static class CloneRules
         }
 
         // The file's own secrets are checked at the start, when those that are encrypted for the source can be told.
-        Model.Specs.StackSpec? changed = request.Changed is null
-            ? null
-            : request.Changed.ToModel() with
-            {
-                Secrets = [],
-            };
+        // This check is repeated before each command, so also before the start of a clone that the leader copies.
+        bool isStarting = request.CopyVolumes && view.Store.FindStackByName(request.Name) is { CloneInfo: not null };
+        Model.Specs.StackSpec? changed =
+            request.Changed is null || isStarting
+                ? request.Changed?.ToModel()
+                : request.Changed.ToModel() with
+                {
+                    Secrets = [],
+                };
         return StackMembers.ServicesOf(view.Store, request.Source).FirstError(service => CheckData(view, service.Spec))
             ?? request.Allowances?.Networks.FirstError(name => view.FindUsable(new(name, default, [])).Error)
             ?? CheckChanged(view, changed);

@@ -14,8 +14,6 @@ internal sealed partial class FakeControl
     /// <summary>Of what the next deployment makes.</summary>
     public RevisionStamp? StackRevision { get; set; }
 
-    public bool AcceptsSnapshot { get; set; }
-
     /// <summary>How often a removed stack is still found.</summary>
     public int StackLingers { get; set; }
 
@@ -26,8 +24,6 @@ internal sealed partial class FakeControl
         DeployStackResponse response = new() { Stack = stack, Changes = { StackChanges } };
         if (!request.DryRun) return Change(request, response);
         (response.Before, response.After) = (StackRevisions.FirstOrDefault(), StackRevisions.LastOrDefault());
-        response.AcceptsSnapshot = AcceptsSnapshot;
-        if (AcceptsSnapshot) response.After ??= new Revision { Services = { request.Spec.Services } };
         response.Files.Add(StackFiles);
         response.Warnings.Add(StackWarnings);
         return Change(request, response);

@@ -61,7 +61,7 @@ internal sealed class MigratedCluster(Sample sample, Sandbox sandbox) : IAsyncDi
     public ValueTask DisposeAsync() => _proxy.DisposeAsync();
 
     private static StackSpec WithoutTraefik(StackSpec stack) =>
-        Cluster.Client.Routes.TraefikStacks.WithStopped(
+        Cluster.Traefik.TraefikService.WithStopped(
             stack,
             [.. stack.Services.Where(TraefikService.IsTraefik).Select(static service => service.Name)]
         );

@@ -1,46 +1,13 @@
+using Cluster.Control.Api;
 using Cluster.Control.Orchestrator;
 using Cluster.Control.StackSnapshots;
 using Cluster.Model.Validation;
 
-namespace Cluster.Control.Api;
+namespace Cluster.Control.Releases;
 
-/// <summary>Decides how the deployments of a stack ended, and which of them a rollback restores.</summary>
+/// <summary>Begins and closes the releases of a stack, and decides which of them a rollback restores.</summary>
 public static class StackReleases
 {
-    private const int MaxReasonLength = 500;
-
-    /// <summary>Combines the outcomes of the services of the stack's latest deployment.</summary>
-    public static ServiceOutcome OutcomeOf(StoreView view, StackRecord stack, ClusterTime now)
-    {
-        ValueList<string> leftovers = stack.Release?.Leftovers ?? [];
-        ServiceOutcome combined = new(ReleaseState.Succeeded);
-        IEnumerable<ServiceRecord> services = StackMembers
-            .ServicesOf(view, stack.Name)
-            .Where(service => !leftovers.Contains(service.Spec.Name));
-        foreach (ServiceRecord service in services)
-        {
-            ServiceOutcome outcome = ServiceOutcome.Of(view, service, stack.Revision.At, now);
-            if (outcome.State == ReleaseState.Failed)
-            {
-                return outcome with { Reason = Shorten(outcome.Reason) };
-            }
-
-            if (outcome.State == ReleaseState.Deploying)
-            {
-                combined = new(
-                    ReleaseState.Deploying,
-                    DecidedAt: ReconcileResult.Earlier(combined.DecidedAt, outcome.DecidedAt)
-                );
-            }
-            else if (combined is { State: ReleaseState.Succeeded, Reason: "" })
-            {
-                combined = outcome with { Reason = Shorten(outcome.Reason) };
-            }
-        }
-
-        return combined;
-    }
-
     /// <summary>
     /// Returns the latest earlier revision that worked. Revisions without a recorded outcome, which earlier versions
     /// stored, are assumed to have worked. If none did, it is the latest one that is not known to have failed.
@@ -69,13 +36,12 @@ public static class StackReleases
 
         if (release.State == ReleaseState.Deploying)
         {
-            ServiceOutcome outcome = OutcomeOf(view, stack, now);
-            bool isUndecided = outcome.State == ReleaseState.Deploying;
-            release = release with
-            {
-                State = isUndecided ? ReleaseState.Superseded : outcome.State,
-                Reason = outcome.Reason,
-            };
+            ReleaseVerdict verdict = ReleaseJudge.Judge(view, stack, now);
+            release = WithVerdict(
+                view,
+                stack,
+                verdict.State == ReleaseState.Deploying ? new(ReleaseState.Superseded) : verdict
+            );
         }
 
         if (release.State != ReleaseState.Succeeded)
@@ -89,6 +55,23 @@ public static class StackReleases
             Services = revision.Services.Select(spec => LastWorkingSpec(view, spec)).ToValueList(),
         };
     }
+
+    /// <summary>Returns the stack's latest release with its verdict, which is final.</summary>
+    internal static StackRelease WithVerdict(StoreView view, StackRecord stack, ReleaseVerdict verdict)
+    {
+        StackRelease release = stack.Release!;
+        bool warns = verdict.State == ReleaseState.Succeeded && release.Origin != ReleaseOrigin.Unspecified;
+        return release with
+        {
+            State = verdict.State,
+            Reason = verdict.Reason,
+            Warnings = warns ? ReleaseJudge.WarningsOf(view, stack) : [],
+        };
+    }
+
+    /// <summary>Returns the release that made a revision, if the history still has it.</summary>
+    public static StackRelease? Find(StoreView view, StackRecord stack, int revision) =>
+        revision == stack.Revision.Number ? stack.Release : view.GetRevision(new(stack.Id.Value, revision))?.Release;
 
     /// <summary>Describes a deployment that has just been written.</summary>
     internal static StackRelease Begin(StoreView view, StackSpec spec, IReadOnlyList<StackChange> changes)
@@ -126,6 +109,4 @@ public static class StackReleases
             }
             ? previous
             : spec;
-
-    private static string Shorten(string reason) => TextRules.Truncate(reason, MaxReasonLength);
 }

@@ -1,27 +1,31 @@
-using Cluster.Api.V1;
+using Cluster.Control.Api;
+using Cluster.Model.Objects;
+using Cluster.Model.Parsing;
+using Cluster.Model.StackSnapshots;
+using Cluster.Model.Time;
 
-namespace Cluster.Cli.Stacks.Snapshots;
+namespace Cluster.Manager.StackOperations;
 
 /// <summary>Tells the user what a rollback with data would do.</summary>
 internal static class DataRollbackPlan
 {
     public static IEnumerable<string> Describe(
-        RollbackStackDataResponse plan,
-        RevisionList history,
+        StackDeployment plan,
+        IEnumerable<Revision> history,
         RollbackVolumes volumes,
         TimeProvider time
     )
     {
-        Stack stack = plan.Stack;
-        StackSnapshot target = stack.DataRollback.Target;
+        StackRecord stack = plan.Stack;
+        StackSnapshot target = stack.DataRollback!.Target;
         yield return $"would stop stack {stack.Name}, and roll it back from revision {stack.Revision.Number} to revision {target.Revision}";
         if (stack.Release is { RestoresData: true } && target.Revision == stack.Revision.Number - 1)
         {
             yield return "  this undoes the last rollback with data";
         }
 
-        var releases = history.Revisions.ToDictionary(static one => one.Key.Number, static one => one.Release);
-        if (releases.GetValueOrDefault(target.Revision) is { State: not Model.Objects.ReleaseState.Succeeded })
+        var releases = history.ToDictionary(static one => one.Key.Number, static one => one.Release);
+        if (releases.GetValueOrDefault(target.Revision) is { State: not ReleaseState.Succeeded })
         {
             yield return $"  revision {target.Revision} never succeeded, so its migrations run again";
         }
@@ -37,14 +41,21 @@ internal static class DataRollbackPlan
 
         foreach (StackChange change in plan.Changes)
         {
-            yield return StackDeployCommand.DescribePlan(change);
+            string verb = change.Action switch
+            {
+                StackAction.Created => "create",
+                StackAction.Updated => "update",
+                _ => "remove",
+            };
+            yield return $"would {verb} {change.Member.ToString().ToLowerInvariant()} {change.Name}";
         }
 
         foreach (StackVolume volume in volumes.All)
         {
-            Model.Time.ClusterTime takenAt = new(volume.Find(target.Name)!.TakenAtTicks);
+            DateTimeOffset takenAt = new ClusterTime(volume.Find(target.Name)!.TakenAtTicks).ToUtc();
+            string age = GoDuration.Format(TimeSpan.FromSeconds((long)(time.GetUtcNow() - takenAt).TotalSeconds));
             yield return $"would restore {volume} from snapshot {target.Name}";
-            yield return $"  its writes since {HumanText.Rfc3339(takenAt)} ({HumanText.Ago(takenAt, time)}) are set aside in another snapshot";
+            yield return $"  its writes since {takenAt:s}Z ({age} ago) are set aside in another snapshot";
         }
 
         foreach (StackVolume volume in volumes.Unchanged)

@@ -1,14 +1,12 @@
-using Cluster.Api.V1;
-using Cluster.Client.Stacks;
-using Cluster.Client.Volumes;
+using Cluster.Manager.Api;
 using Cluster.Model.Objects;
+using Cluster.Model.Specs;
 using Cluster.Model.States;
-using Grpc.Core;
-using Mount = Cluster.Model.Specs.Mount;
-using MountType = Cluster.Model.States.MountType;
+using Cluster.Store;
 using ServiceVolumeNames = Cluster.Model.Volumes.ServiceVolumeNames;
+using VolumeClaim = Cluster.Api.V1.VolumeClaim;
 
-namespace Cluster.Cli.Stacks.Snapshots;
+namespace Cluster.Manager.StackOperations;
 
 /// <summary>
 /// The local volumes that the services of a stack mount, whether they run or not, with the nodes that have the live
@@ -16,8 +14,6 @@ namespace Cluster.Cli.Stacks.Snapshots;
 /// </summary>
 internal sealed class StackVolumes
 {
-    private const int MaxSnapshotsAtOnce = 16;
-
     private readonly ServiceRecord[] _members;
     private readonly ServiceVolumeNames _mounted;
     private readonly ServiceVolumeNames _written;
@@ -32,7 +28,7 @@ internal sealed class StackVolumes
     public StackVolumes(
         string stack,
         IReadOnlyList<ServiceRecord> services,
-        IReadOnlyList<VolumeNode> nodes,
+        IReadOnlyList<V1.NodeVolumes> nodes,
         IReadOnlyList<VolumeClaim> claims,
         IEnumerable<string> shares
     )
@@ -48,7 +44,7 @@ internal sealed class StackVolumes
         [
             .. shares,
             .. nodes
-                .SelectMany(static node => node.Found.Volumes)
+                .SelectMany(static node => node.Volumes)
                 .Where(static one => one.Storage is not null)
                 .Select(static one => one.Name),
         ];
@@ -62,7 +58,7 @@ internal sealed class StackVolumes
     }
 
     /// <summary>All nodes, with their volumes and snapshots at the time of the query.</summary>
-    public IReadOnlyList<VolumeNode> Nodes { get; }
+    public IReadOnlyList<V1.NodeVolumes> Nodes { get; }
 
     /// <summary>Sorted by name and node.</summary>
     public IReadOnlyList<StackVolume> Volumes { get; }
@@ -72,120 +68,36 @@ internal sealed class StackVolumes
     /// <summary>A sentence for each volume whose data is unavailable now.</summary>
     public IReadOnlyList<string> Obstacles { get; }
 
-    /// <summary>Refuses a stack whose volumes may be restored in part.</summary>
-    public static async Task<StackVolumes> FindAsync(DaemonConnection daemon, string stack, CancellationToken ct) =>
-        (await daemon.GetStackAsync(stack, ct)).DataRollback is null
-            ? await FindAsync(daemon, stack, planned: [], ct)
-            : throw new CliException(Model.StackSnapshots.DataRollback.Describe(stack));
-
-    /// <summary>Also finds the existing volumes of services that are about to be deployed to the stack.</summary>
-    public static async Task<StackVolumes> FindAsync(
-        DaemonConnection daemon,
+    /// <param name="planned">Services that are about to be deployed to the stack. Their existing volumes count too.</param>
+    public static StackVolumes Of(
+        StoreView view,
+        IReadOnlyList<V1.NodeVolumes> nodes,
         string stack,
-        IEnumerable<Model.Specs.ServiceSpec> planned,
-        CancellationToken ct
+        params IEnumerable<ServiceRecord> planned
     )
     {
-        List<VolumeNode> nodes = await VolumeNode.ListAsync(daemon, new ListNodeVolumesRequest(), ct);
-        if (nodes is [{ IsInCluster: false }])
-        {
-            throw new CliException("no manager lists the volumes of the nodes");
-        }
-
-        ServiceRecord[] services =
-        [
-            .. (await daemon.ListServicesAsync(ct)).Select(static row => row.Service.ToModel()),
-            .. planned.Select(static spec => new ServiceRecord
-            {
-                Id = default,
-                Spec = spec,
-                Template = default,
-            }),
-        ];
-        List<VolumeClaim> claims = [];
-        foreach (
-            string member in services
-                .Where(service => IsMember(stack, service))
-                .Select(static service => service.Spec.Name)
-                .Distinct()
-        )
-        {
-            ListVolumeClaimsRequest request = new() { Service = member };
-            ListVolumeClaimsResponse response = await daemon.CallAsync(() =>
-                daemon.Control.ListVolumeClaimsAsync(request, daemon.Soon(ct))
-            );
-            claims.AddRange(response.Claims);
-        }
-
-        // An identity with a scope is not told the storage of volumes.
-        IEnumerable<string> shares = (await daemon.ListNodesAsync(ct)).SelectMany(static node =>
-            node.ToModel().Description.SharedVolumes
+        ServiceRecord[] services = [.. view.Services, .. planned];
+        IEnumerable<VolumeClaim> claims = services
+            .Where(service => IsMember(stack, service))
+            .Select(static service => service.Spec.Name)
+            .Distinct()
+            .SelectMany(view.VolumeClaimsOfService)
+            .Select(claim => Api.ControlService.Describe(view, claim));
+        return new(
+            stack,
+            services,
+            nodes,
+            [.. claims],
+            view.Nodes.SelectMany(static node => node.Description.SharedVolumes)
         );
-        return new StackVolumes(stack, services, nodes, claims, shares);
     }
 
-    /// <summary>
-    /// Takes a snapshot of each volume, or of none. They are taken concurrently, but not at the same instant.
-    /// </summary>
-    /// <param name="volumes">Some or all of <see cref="Volumes"/>.</param>
-    /// <param name="snapshot">A name that none of them has yet.</param>
-    /// <param name="ct">Cancels the work; the snapshots are removed then too.</param>
-    public static async Task TakeAsync(IReadOnlyList<StackVolume> volumes, string snapshot, CancellationToken ct)
-    {
-        if (volumes.FirstOrDefault(volume => volume.Find(snapshot) is not null) is { } taken)
-        {
-            throw new CliException($"{taken} already has a snapshot {snapshot}");
-        }
-
-        try
-        {
-            // One failure does not cancel the other calls: a node could complete its snapshot after the removal.
-            ParallelOptions options = new() { MaxDegreeOfParallelism = MaxSnapshotsAtOnce, CancellationToken = ct };
-            await Parallel.ForEachAsync(volumes, options, (volume, _) => TakeOneAsync(volume, snapshot, ct));
-        }
-        catch
-        {
-            await RemoveAsync(volumes, snapshot);
-            throw;
-        }
-    }
-
-    /// <summary>Removes the snapshot from each volume that has it, and only warns where that fails.</summary>
-    public static async Task RemoveAsync(IEnumerable<StackVolume> volumes, string snapshot)
-    {
-        foreach (StackVolume volume in volumes)
-        {
-            try
-            {
-                await volume.RemoveAsync(snapshot, CancellationToken.None);
-            }
-            catch (Exception e) when (e is CliException or RpcException)
-            {
-                await volume.Node.Daemon.WarnAsync($"snapshot {snapshot} of {volume} was not removed: {ReasonOf(e)}");
-            }
-        }
-    }
-
-    public static string ReasonOf(Exception e) => e is RpcException failure ? RpcErrorText.Of(failure) : e.Message;
-
-    /// <exception cref="CliException">There are <see cref="Obstacles"/>.</exception>
+    /// <summary>Refuses the request if there are <see cref="Obstacles"/>.</summary>
     public void RequireAvailable()
     {
         if (Obstacles.Count > 0)
         {
-            throw new CliException(string.Join("; ", Obstacles));
-        }
-    }
-
-    private static async ValueTask TakeOneAsync(StackVolume volume, string snapshot, CancellationToken ct)
-    {
-        try
-        {
-            await volume.TakeAsync(snapshot, ct);
-        }
-        catch (Exception e) when (e is CliException or RpcException && !ct.IsCancellationRequested)
-        {
-            throw new CliException($"the snapshot of {volume} failed: {ReasonOf(e)}");
+            throw Replies.Unmet(string.Join("; ", Obstacles));
         }
     }
 
@@ -195,9 +107,9 @@ internal sealed class StackVolumes
     private static string[] ServicesOf(ServiceVolumeNames names, string volume) =>
         names.ServicesOf(volume).Split(',', StringSplitOptions.RemoveEmptyEntries);
 
-    private IEnumerable<StackVolume> FindOn(VolumeNode node, IReadOnlyList<VolumeClaim> claims)
+    private IEnumerable<StackVolume> FindOn(V1.NodeVolumes node, IReadOnlyList<VolumeClaim> claims)
     {
-        foreach (string name in node.Found.Volumes.Select(static volume => volume.Name).Except(_shares))
+        foreach (string name in node.Volumes.Select(static volume => volume.Name).Except(_shares))
         {
             string[] services = ServicesOf(_mounted, name);
             if (services.Length > 0 && IsLive(node, name, services, claims))
@@ -211,7 +123,7 @@ internal sealed class StackVolumes
     }
 
     /// <summary>Beside a claimed volume, another of its name is a leftover, unless each node has its own.</summary>
-    private bool IsLive(VolumeNode node, string volume, string[] services, IReadOnlyList<VolumeClaim> claims)
+    private bool IsLive(V1.NodeVolumes node, string volume, string[] services, IReadOnlyList<VolumeClaim> claims)
     {
         if (_members.Any(member => member.Spec.Mode.IsGlobal() && services.Contains(member.Spec.Name)))
         {
@@ -222,7 +134,7 @@ internal sealed class StackVolumes
         [
             .. claims.Where(claim => claim.Volume == volume && IsInUse(claim)).Select(static claim => claim.NodeId),
         ];
-        return claimed.Length == 0 || claimed.Contains(node.Found.NodeId);
+        return claimed.Length == 0 || claimed.Contains(node.NodeId);
     }
 
     /// <summary>Claims outlive their service and its mounts.</summary>
@@ -235,9 +147,9 @@ internal sealed class StackVolumes
 
     private IEnumerable<string> FindObstacles(IReadOnlyList<VolumeClaim> claims)
     {
-        foreach (StackVolume volume in Volumes.Where(static volume => volume.Node.Found.Error.Length > 0))
+        foreach (StackVolume volume in Volumes.Where(static volume => volume.Node.Error.Length > 0))
         {
-            yield return $"volume {volume.Name} is on node {volume.Node.Name}, but {volume.Node.Found.Error}";
+            yield return $"volume {volume.Name} is on node {volume.Node.NodeName}, but {volume.Node.Error}";
         }
 
         foreach (
@@ -248,7 +160,7 @@ internal sealed class StackVolumes
             {
                 yield return claim.Problem;
             }
-            else if (!Volumes.Any(volume => volume.Name == claim.Volume && volume.Node.Found.NodeId == claim.NodeId))
+            else if (!Volumes.Any(volume => volume.Name == claim.Volume && volume.Node.NodeId == claim.NodeId))
             {
                 yield return $"the data of volume {claim.Volume} is missing: 'cluster explain {claim.Service}' says what to do";
             }

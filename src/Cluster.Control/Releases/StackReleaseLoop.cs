@@ -1,10 +1,11 @@
 using Cluster.Control.Api;
+using Cluster.Control.Orchestrator;
 
-namespace Cluster.Control.Orchestrator;
+namespace Cluster.Control.Releases;
 
 /// <summary>
-/// Records whether a stack's latest deployment has succeeded or failed. A failed release is still watched, because a
-/// paused update can be resumed and a crash loop can end. A release that has succeeded stays so.
+/// Gives the latest release of each stack its verdict. If the targets of a failed release come up after all, as when a
+/// paused update is resumed, that is a new release: a rollback needs to know that this version has worked.
 /// </summary>
 internal sealed class StackReleaseLoop : IControlLoop
 {
@@ -112,27 +113,18 @@ internal sealed class StackReleaseLoop : IControlLoop
             return true;
         }
 
-        ServiceOutcome outcome = StackReleases.OutcomeOf(view, stack, context.Now);
-        bool prunes = outcome.State == ReleaseState.Succeeded && stack.Release.PrunesLeftovers;
-        if (prunes && !DeferredPruning.Prune(view, stack, context))
+        ReleaseVerdict verdict =
+            context.Now < stack.Release.OpenUntil
+                ? new(ReleaseState.Deploying, DueAt: stack.Release.OpenUntil)
+                : ReleaseJudge.Judge(view, stack, context.Now);
+        if (!Record(view, stack, verdict, context))
         {
             return false;
         }
 
-        StackRelease release = stack.Release with { State = outcome.State, Reason = outcome.Reason };
-
-        // A crash loop alternates between failing and starting, which must not look like a new attempt each time.
-        bool isUndecided = outcome.State == ReleaseState.Deploying && !HasResumed(view, stack);
-
-        // A failed release keeps its first cause.
-        if (!isUndecided && release.State != stack.Release.State)
+        if (verdict.DueAt is { } dueAt)
         {
-            context.Put(stack, stack with { Release = release });
-        }
-
-        if (outcome.DecidedAt is { } decidedAt)
-        {
-            _due[name] = decidedAt;
+            _due[name] = dueAt;
         }
 
         if (StackMembers.ServicesOf(view, name).Sum(static service => (long)service.Spec.Replicas) > LargeStackReplicas)
@@ -143,8 +135,53 @@ internal sealed class StackReleaseLoop : IControlLoop
         return true;
     }
 
-    private static bool HasResumed(StoreView view, StackRecord stack) =>
-        StackMembers
-            .ServicesOf(view, stack.Name)
-            .Any(static service => service.Update is { State: UpdateState.Updating, IsCatchingUp: false });
+    /// <summary>Returns false if the budget ran out.</summary>
+    private static bool Record(
+        WorkingTransaction view,
+        StackRecord stack,
+        ReleaseVerdict verdict,
+        ReconcileContext context
+    )
+    {
+        StackRelease release = stack.Release!;
+        bool hasSucceeded = verdict.State == ReleaseState.Succeeded;
+
+        // Without recorded targets, it is not known whether the version that runs is the one that had failed.
+        bool recovers =
+            hasSucceeded
+            && !stack.IsLocked
+            && release is { State: ReleaseState.Failed, Origin: not ReleaseOrigin.Unspecified };
+        bool isDecided = release.State == ReleaseState.Deploying && verdict.State != ReleaseState.Deploying;
+        if (!recovers && !isDecided)
+        {
+            return true;
+        }
+
+        if (hasSucceeded && release.PrunesLeftovers && !DeferredPruning.Prune(view, stack, context))
+        {
+            return false;
+        }
+
+        StackRecord judged = recovers ? BeginRecovery(stack, context) : stack;
+        context.Put(stack, judged with { Release = StackReleases.WithVerdict(view, judged, verdict) });
+        return true;
+    }
+
+    private static StackRecord BeginRecovery(StackRecord stack, ReconcileContext context)
+    {
+        RevisionHistory.Keep(context.View, RevisionHistory.Present(context.View, stack), context);
+        StackRelease failed = stack.Release!;
+        return stack with
+        {
+            Revision = stack.Revision with { Number = stack.Revision.Number + 1, At = context.Now },
+            Release = new()
+            {
+                Origin = ReleaseOrigin.Recovery,
+                Targets = failed.Targets,
+                Commit = failed.Commit,
+                Images = failed.Images,
+                Leftovers = failed.Leftovers,
+            },
+        };
+    }
 }

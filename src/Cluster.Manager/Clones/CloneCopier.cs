@@ -1,0 +1,111 @@
+using Cluster.Api.Codec;
+using Cluster.Api.Errors;
+using Cluster.Control.Clones;
+using Cluster.Control.StackOperations;
+using Cluster.Manager.EventLoop;
+using Cluster.Manager.StackOperations;
+using Cluster.Model.Clones;
+using Cluster.Model.Objects;
+using Cluster.Store;
+using Grpc.Core;
+
+namespace Cluster.Manager.Clones;
+
+/// <summary>Creates a clone, has the nodes copy its volumes, and starts it. A clone that cannot be completed is removed.</summary>
+internal sealed class CloneCopier(ManagerEventLoop control, NodeVolumeCalls nodes, IIdSource ids)
+{
+    private const string Refusal = "stacks cannot be cloned";
+
+    public async Task<V1.CreateCloneResponse> PlanAsync(
+        CloneRequest request,
+        OperationCaller caller,
+        CancellationToken ct
+    )
+    {
+        StoreSnapshot view = await control.ReadForOperationAsync(Refusal, ct);
+        ClonePlan plan = CloneCommands.Create(new(view, view.Time), request, ids).OrThrow();
+        return Describe(plan, await FindAsync(view, request, caller, ct));
+    }
+
+    /// <summary>A retry of the request continues the work of a former leader.</summary>
+    public async Task<V1.CreateCloneResponse> RunAsync(
+        CloneRequest request,
+        RequestId id,
+        OperationCaller caller,
+        CancellationToken ct
+    )
+    {
+        await control.ReadForOperationAsync(Refusal, ct);
+        ClonePlan plan = (
+            await control.SubmitAsync(
+                caller.Actor,
+                id,
+                CloneCommands.CreateRequest,
+                tx => CloneCommands.CreateLocked(tx, request, id, ids),
+                ct
+            )
+        ).OrThrow();
+        StackRecord clone = plan.Stack;
+        if (clone.CloneInfo!.IsStarted)
+        {
+            return new(ClonesService.Describe(plan)) { CopiesVolumes = true };
+        }
+
+        try
+        {
+            StackVolumes found = await FindAsync(await control.ReadForUserAsync(ct), request, caller, ct);
+            await control.WhileLockedAsync(
+                clone,
+                token =>
+                    NodeVolumeCalls.ForEachAsync(found.Volumes, volume => nodes.CopyAsync(volume, clone, token), token),
+                ct
+            );
+            Result<ClonePlan> started = await control.SubmitAsync(
+                caller.Actor,
+                tx => StackLocks.Check(tx, clone) ?? CloneCommands.Start(tx, clone.Id, request.Content, ids),
+                ct
+            );
+            return Describe(started.OrThrow(), found);
+        }
+        catch (RpcException e) when (e.IsRefusal() && clone.Lock is not null)
+        {
+            await control.GiveUpAsync(clone, e, ct);
+            throw;
+        }
+    }
+
+    private static V1.CreateCloneResponse Describe(ClonePlan plan, StackVolumes found)
+    {
+        // The isolation has named the other mounts that are not copied.
+        CloneNames names = new(plan.Stack);
+        IEnumerable<string> anonymous = found
+            .Skipped.Where(static skipped => skipped.Mount is { Source: "", Storage: null })
+            .Select(skipped =>
+                $"{names.Of(skipped.Service)}: the anonymous volume at {skipped.Mount.Target} starts empty"
+            );
+        IEnumerable<string> slow = found
+            .Volumes.Where(static volume => volume.NeedsFullCopy)
+            .Select(static volume =>
+                $"{volume} is outside the pool, so its clone is a full copy: see 'cluster volume snapshot prepare'"
+            );
+        return new(ClonesService.Describe(plan))
+        {
+            CopiesVolumes = true,
+            Notes = { anonymous, slow },
+            Volumes = { found.Volumes.Select(static volume => StackSnapshotCodec.ToProto(volume.ToSaved())) },
+        };
+    }
+
+    private async Task<StackVolumes> FindAsync(
+        StoreSnapshot view,
+        CloneRequest request,
+        OperationCaller caller,
+        CancellationToken ct
+    )
+    {
+        StackVolumes found = StackVolumes.Of(view, await nodes.ListAsync(view, ct), request.Source);
+        caller.RequireAccess(found.Volumes);
+        found.RequireAvailable();
+        return found;
+    }
+}

@@ -1,0 +1,176 @@
+using Cluster.Api.Codec;
+using Cluster.Api.Errors;
+using Cluster.Control.Api;
+using Cluster.Control.StackOperations;
+using Cluster.Control.StackSnapshots;
+using Cluster.Manager.Api;
+using Cluster.Manager.EventLoop;
+using Cluster.Model.Objects;
+using Cluster.Model.StackSnapshots;
+using Cluster.Store;
+using Grpc.Core;
+
+namespace Cluster.Manager.StackOperations;
+
+/// <summary>Checks and begins rollbacks with data, and has the nodes do the work that <see cref="DataRollbackSteps"/> names.</summary>
+internal sealed class DataRollbacks(ManagerEventLoop control, NodeVolumeCalls nodes, IIdSource ids, TimeProvider time)
+{
+    private static readonly TimeSpan StopPeriod = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(3);
+
+    /// <summary>Each attempt restores all volumes again.</summary>
+    private static readonly TimeSpan SlowRetryDelay = TimeSpan.FromSeconds(30);
+
+    public async Task<V1.RollbackStackDataResponse> AnswerAsync(
+        V1.RollbackStackDataRequest request,
+        StackId id,
+        RequestId requestId,
+        OperationCaller caller,
+        CancellationToken ct
+    )
+    {
+        StoreSnapshot view = await control.ReadForOperationAsync("--with-data cannot be used", ct);
+        StackRecord stack = Find(view).OrThrow();
+        bool aborts = request.Step == V1.DataRollbackStep.RunAbort;
+        if (request.Step == V1.DataRollbackStep.Check)
+        {
+            return await CheckAsync(view, Plan(), caller, ct);
+        }
+
+        if (
+            !aborts
+            && !caller.SeesAll
+            && stack.DataRollback is null
+            && stack.Revision.Number == request.CurrentRevision
+        )
+        {
+            caller.RequireAccess((await LocateAsync(view, Plan().Stack, ct)).All);
+        }
+
+        Result<StackDeployment> begun = await control.SubmitAsync(
+            caller.Actor,
+            requestId,
+            DataRollbackCommands.Request,
+            tx => Find(tx).Error ?? Begin(tx, Find(tx).Value),
+            ct
+        );
+        return new() { Stack = begun.OrThrow().Stack.ToProto() };
+
+        Result<StackRecord> Find(StoreView state) => Lookup.Stack(state, id.ToString());
+
+        StackDeployment Plan() =>
+            new DataRollbackCommands(new(view, view.Time), stack, "", ids).Plan(request.Revision).OrThrow();
+
+        Result<StackDeployment> Begin(WorkingTransaction tx, StackRecord now) =>
+            aborts
+                ? DataRollbackSteps.Abort(tx, now, requestId, ids)
+                : DataRollbackSteps.Run(tx, now, request.Revision, request.CurrentRevision, requestId, ids);
+    }
+
+    /// <summary>Returns when the rollback has ended, or has another owner.</summary>
+    public async Task FinishAsync(StackRecord locked, CancellationToken ct)
+    {
+        long? failingSince = null;
+        while (StackLocks.Check(control.Committed.Current, locked) is null)
+        {
+            try
+            {
+                await TakeStepAsync(locked, ct);
+                failingSince = null;
+            }
+            catch (RpcException e)
+            {
+                failingSince ??= time.GetTimestamp();
+                bool isStuck = time.GetElapsedTime(failingSince.Value) >= DataRollbackSteps.Patience;
+                await (isStuck ? control.GiveUpAsync(locked, e, ct) : Task.CompletedTask);
+                await Task.WhenAny(
+                    control.WhileLockedAsync(
+                        locked,
+                        token => Task.Delay(isStuck ? SlowRetryDelay : RetryDelay, time, token),
+                        ct
+                    )
+                );
+                ct.ThrowIfCancellationRequested();
+            }
+        }
+    }
+
+    private async Task<V1.RollbackStackDataResponse> CheckAsync(
+        StoreSnapshot view,
+        StackDeployment plan,
+        OperationCaller caller,
+        CancellationToken ct
+    )
+    {
+        RollbackVolumes volumes = await LocateAsync(view, plan.Stack, ct);
+        caller.RequireAccess(volumes.All);
+        foreach (StackVolume volume in volumes.All)
+        {
+            await nodes.RequireReplaceableAsync(volume, ct);
+            await nodes.RequireSoundAsync(volume, plan.Stack.DataRollback!.Target.Name, ct);
+        }
+
+        IEnumerable<string> lines = DataRollbackPlan.Describe(
+            plan,
+            RevisionHistory.Of(view, plan.Stack),
+            volumes,
+            time
+        );
+        return new() { Stack = plan.Stack.ToProto(), Plan = { caller.Redact(lines) } };
+    }
+
+    private async Task TakeStepAsync(StackRecord locked, CancellationToken ct)
+    {
+        StoreSnapshot view = await ConfirmAsync(locked, ct);
+        StackRecord stack = view.GetStack(locked.Id)!;
+        RollbackWork work = DataRollbackSteps.Next(view, stack).OrThrow();
+        if (work == RollbackWork.Wait)
+        {
+            await Task.Delay(StopPeriod, time, ct);
+            return;
+        }
+
+        foreach (StackVolume volume in (await LocateAsync(view, stack, ct)).All)
+        {
+            await ConfirmAsync(locked, ct);
+            await control.WhileLockedAsync(locked, token => WorkAsync(volume, stack.DataRollback!, work, token), ct);
+        }
+
+        (
+            await control.SubmitAsync(locked.Lock!.Owner, tx => DataRollbackSteps.Complete(tx, locked, work, ids), ct)
+        ).OrThrow();
+    }
+
+    private async Task WorkAsync(StackVolume volume, DataRollback rollback, RollbackWork work, CancellationToken ct)
+    {
+        if (work != RollbackWork.Save)
+        {
+            await nodes.RestoreAsync(volume, work == RollbackWork.Undo ? rollback.KeepAs : rollback.Target.Name, ct);
+            return;
+        }
+
+        // Until the first volume is replaced, a failure lets the stack start again as it was.
+        if (volume.Find(rollback.Target.Name) is null)
+        {
+            throw Replies.Unmet($"snapshot {rollback.Target.Name} of {volume} was removed");
+        }
+
+        if (volume.Find(rollback.KeepAs) is null)
+        {
+            await nodes.TakeAsync(volume, rollback.KeepAs, ct);
+        }
+
+        // This snapshot will be all that is left of the current data.
+        await nodes.RequireSoundAsync(volume, rollback.KeepAs, ct);
+    }
+
+    /// <summary>Asks the quorum, because a leader that was suspended must not touch a stack that another has started since.</summary>
+    private async Task<StoreSnapshot> ConfirmAsync(StackRecord locked, CancellationToken ct)
+    {
+        StoreSnapshot view = await control.ReadForUserAsync(ct);
+        return StackLocks.Check(view, locked) is { } lost ? throw lost.ToRpcException() : view;
+    }
+
+    private async Task<RollbackVolumes> LocateAsync(StoreSnapshot view, StackRecord stack, CancellationToken ct) =>
+        new(StackVolumes.Of(view, await nodes.ListAsync(view, ct), stack.Name), stack.DataRollback!.Target);
+}

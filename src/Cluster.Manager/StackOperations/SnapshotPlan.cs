@@ -1,0 +1,98 @@
+using Cluster.Manager.Api;
+using Cluster.Model.Specs;
+using Cluster.Model.StackSnapshots;
+using Cluster.Model.States;
+
+namespace Cluster.Manager.StackOperations;
+
+/// <summary>The volumes that a deployment saves first, and what the user should know about that.</summary>
+internal sealed record SnapshotPlan(
+    IReadOnlyList<StackVolume> Volumes,
+    IReadOnlyList<string> Warnings,
+    IReadOnlyList<string> Notes
+)
+{
+    public static readonly SnapshotPlan None = new([], [], []);
+
+    public static readonly SnapshotPlan Unchanged = new([], [], ["nothing changes, so no snapshot is taken"]);
+
+    /// <summary>Null if the deployment needs none. It has no name until it is taken.</summary>
+    public StackSnapshot? Snapshot { get; init; }
+
+    /// <summary>The snapshots that the nodes had before, among which some expire with this deployment.</summary>
+    public IReadOnlyList<V1.NodeVolumes> Nodes { get; private init; } = [];
+
+    /// <param name="services">Those that the stack will have.</param>
+    /// <param name="revision">The stack's current one, or 0.</param>
+    /// <exception cref="Grpc.Core.RpcException">The snapshot would not allow a rollback.</exception>
+    public static SnapshotPlan Of(StackVolumes found, string stack, IEnumerable<ServiceSpec> services, int revision)
+    {
+        found.RequireAvailable();
+        StackVolume[] volumes = [.. found.Volumes.Where(static volume => !volume.IsReadOnly)];
+        if (volumes.Length > StackSnapshot.MaxVolumes)
+        {
+            throw Replies.Unmet(
+                $"--snapshot saves at most {StackSnapshot.MaxVolumes} volumes, and stack {stack} has {volumes.Length}"
+            );
+        }
+
+        if (volumes.FirstOrDefault(static volume => volume.DataId.Length == 0) is { } unidentified)
+        {
+            throw Replies.Unmet(
+                $"{unidentified} has no identity, which a rollback needs: wait until it has moved, or upgrade that node"
+            );
+        }
+
+        SkippedMount[] skipped = [.. found.Skipped.Where(static one => !one.Mount.ReadOnly)];
+        if (volumes.Length == 0 && skipped.Length > 0 && revision > 0)
+        {
+            throw Replies.Unmet($"--snapshot would save nothing, because it covers only local volumes: {skipped[0]}");
+        }
+
+        string[] notes = (volumes.Length, revision) switch
+        {
+            (0, _) => [$"stack {stack} has no data in local volumes, so no snapshot is taken"],
+            (_, 0) => ["a first deployment cannot be rolled back; 'cluster volume restore' restores its snapshots"],
+            _ => [],
+        };
+        return new(
+            volumes,
+            [
+                .. skipped.Select(static mount => $"not in the snapshot: {mount}"),
+                .. FindCaveats(services, volumes).Distinct(),
+            ],
+            notes
+        )
+        {
+            Snapshot = new("", revision, [.. volumes.Select(static one => one.ToSaved())]),
+            Nodes = found.Nodes,
+        };
+    }
+
+    private static IEnumerable<string> FindCaveats(IEnumerable<ServiceSpec> services, StackVolume[] volumes)
+    {
+        foreach (StackVolume volume in volumes.Where(static volume => volume.OtherServices.Count > 0))
+        {
+            yield return $"a rollback with data is refused while {string.Join(", ", volume.OtherServices)} also mounts volume {volume.Name}";
+        }
+
+        foreach (StackVolume volume in volumes.Where(static volume => volume.NeedsFullCopy))
+        {
+            string reason = volume.Node.Lack is { Length: > 0 } lack
+                ? lack
+                : $"'cluster volume snapshot prepare {volume.Name}' avoids that";
+            yield return $"the snapshot of {volume} is a full copy: {reason}";
+        }
+
+        foreach (ServiceSpec service in services.Where(WritesSeveralVolumes))
+        {
+            if (volumes.Count(volume => volume.Services.Contains(service.Name)) > 1)
+            {
+                yield return $"the volumes of service {service.Name} are not saved at the same instant";
+            }
+        }
+    }
+
+    private static bool WritesSeveralVolumes(ServiceSpec service) =>
+        service.Container.Mounts.Count(static mount => mount is { Type: MountType.Volume, ReadOnly: false }) > 1;
+}

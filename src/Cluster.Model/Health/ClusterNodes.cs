@@ -1,0 +1,30 @@
+using Cluster.Model.Placement;
+
+namespace Cluster.Model.Health;
+
+/// <summary>The nodes, as far as they matter to the health of services.</summary>
+/// <param name="Find">Returns null for a node that was removed.</param>
+/// <param name="All">Is read only for global services.</param>
+public sealed record ClusterNodes(Func<NodeId, NodeRecord?> Find, IEnumerable<NodeRecord> All)
+{
+    public static ClusterNodes Of(IReadOnlyDictionary<NodeId, NodeRecord> nodes) =>
+        new(id => nodes.GetValueOrDefault(id), nodes.Values);
+
+    public bool IsUp(NodeId id) => Find(id) is { Status.State: not NodeState.Down };
+
+    /// <summary>Returns the active nodes on which a global service belongs, including those that cannot start tasks.</summary>
+    public IEnumerable<NodeRecord> EligibleFor(ServiceSpec service)
+    {
+        ConstraintExpression?[] constraints =
+        [
+            .. service.Placement.Constraints.Select(static text =>
+                ConstraintExpression.TryParse(text, out ConstraintExpression? parsed) ? parsed : null
+            ),
+        ];
+        return All.Where(static node =>
+                node is { Status.State: NodeState.Ready, Spec.Availability: NodeAvailability.Active }
+            )
+            .Where(node => service.Placement.Platforms.Suit(node.Description))
+            .Where(node => constraints.All(constraint => constraint?.Matches(node) == true));
+    }
+}

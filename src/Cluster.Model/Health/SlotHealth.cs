@@ -1,0 +1,193 @@
+using Cluster.Model.Objects;
+using Cluster.Model.States;
+
+namespace Cluster.Model.Health;
+
+/// <summary>How one slot of a service is doing.</summary>
+/// <param name="Newest">The slot's newest task.</param>
+/// <param name="Before">The task before it, if the history still has one.</param>
+/// <param name="Running">The task that serves, which during an update may be an older one. Null if none does.</param>
+/// <param name="Fault">Why the newest task does not run. Null if it runs, has finished, or is just starting.</param>
+public readonly record struct SlotHealth(TaskRecord Newest, TaskRecord? Before, TaskRecord? Running, TaskFault? Fault)
+{
+    /// <summary>The number of exits in a row from which a slot is in a crash loop.</summary>
+    public const int CrashLoopExits = 3;
+
+    /// <summary>A program that succeeds and is restarted this rarely is meant to work that way.</summary>
+    private static readonly TimeSpan ShortestCycle = TimeSpan.FromMinutes(1);
+
+    private static readonly TimeSpan DefaultRestartDelay = new RestartPolicy().Delay;
+
+    /// <summary>The newest task that is meant to run, or else <see cref="Newest"/>.</summary>
+    public TaskRecord Current { get; private init; } = Newest;
+
+    /// <summary>Whether its program has succeeded, and the service does not restart such a one.</summary>
+    public bool IsFinished { get; private init; }
+
+    /// <summary>Whether its program works for a while, succeeds, and is meant to be restarted after a pause.</summary>
+    public bool IsPeriodic { get; private init; }
+
+    /// <summary>Whether a periodic program is between two runs.</summary>
+    public bool IsResting => this is { IsPeriodic: true, Running: null, Fault: null, Current.IsOver: false };
+
+    /// <summary>Whether its task was stopped, such as by a drain, and has no successor.</summary>
+    public bool IsStopped => Running is null && Current.Status.State == TaskState.Shutdown;
+
+    /// <summary>The average time between the exits that its newest task follows.</summary>
+    public TimeSpan Cycle =>
+        Newest.EndedBefore < 2
+            ? TimeSpan.Zero
+            : (Newest.Meta.CreatedAt - Newest.FirstEndedAt) / (Newest.EndedBefore - 1);
+
+    /// <summary>How many of its tasks have failed, been rejected or exited too soon, one after the other.</summary>
+    public int ExitsInRow => IsPeriodic || IsFinished ? 0 : Current.EndedBefore;
+
+    /// <summary>How long <see cref="LastEnded"/> lasted. Zero unless it was a restart, whose start time is known.</summary>
+    public TimeSpan LastRunTime =>
+        LastEnded is { StartAfter.IsNone: false } ended && ended.Status.Since > ended.StartAfter
+            ? ended.Status.Since - ended.StartAfter
+            : TimeSpan.Zero;
+
+    /// <summary>The newest task if it has ended, and otherwise its predecessor of the same version, or null.</summary>
+    public TaskRecord? LastEnded
+    {
+        get
+        {
+            if (Newest.Status.State.IsTerminal())
+            {
+                return Newest;
+            }
+
+            return Before?.Template == Newest.Template && Before.Status.State.IsTerminal() ? Before : null;
+        }
+    }
+
+    /// <summary>Returns the slots in order. Those that were scaled away or of an earlier run are left out.</summary>
+    /// <param name="service">The service.</param>
+    /// <param name="tasks">All its tasks, ordered by slot.</param>
+    /// <param name="findNode">Returns null for a node that was removed.</param>
+    internal static IEnumerable<SlotHealth> Of(
+        ServiceRecord service,
+        IEnumerable<TaskRecord> tasks,
+        Func<NodeId, NodeRecord?> findNode
+    )
+    {
+        SlotHealth? slot = null;
+        foreach (TaskRecord task in tasks)
+        {
+            if (task.DesiredState is TaskState.Remove or TaskState.Complete || service.Job?.Includes(task) == false)
+            {
+                continue;
+            }
+
+            if (slot is { } full && full.Newest.Slot != task.Slot)
+            {
+                slot = null;
+                yield return full.Finish(service, findNode);
+            }
+
+            SlotHealth added = slot?.Add(task) ?? new(task, null, null, null);
+            bool isBetter = added.Running is null || IsNewer(task, added.Running);
+            slot = isBetter && Serves(task, findNode) ? added with { Running = task } : added;
+        }
+
+        if (slot?.Finish(service, findNode) is { } last)
+        {
+            yield return last;
+        }
+    }
+
+    private static bool Serves(TaskRecord task, Func<NodeId, NodeRecord?> findNode) =>
+        task.IsReady && findNode(task.NodeId) is { Status.State: not NodeState.Down };
+
+    private static bool IsNewer(TaskRecord task, TaskRecord other) =>
+        (task.Meta.CreatedVersion, other.DesiredState).CompareTo((other.Meta.CreatedVersion, task.DesiredState)) > 0;
+
+    private static TaskFault FaultOfEnd(TaskRecord ended)
+    {
+        FaultCause cause = ended.Status.State == TaskState.Rejected ? FaultCause.Settings : FaultCause.Program;
+        return new(cause, ended.Status.Error.Length > 0 ? ended.Status.Error : ended.Status.Message);
+    }
+
+    private static bool IsWanted(TaskRecord task) => task.DesiredState <= TaskState.Running;
+
+    private SlotHealth Add(TaskRecord task)
+    {
+        bool isCurrent = IsWanted(task) == IsWanted(Current) ? IsNewer(task, Current) : IsWanted(task);
+        SlotHealth slot = isCurrent ? this with { Current = task } : this;
+        if (IsNewer(task, Newest))
+        {
+            return slot with { Newest = task, Before = Newest };
+        }
+
+        return Before is null || IsNewer(task, Before) ? slot with { Before = task } : slot;
+    }
+
+    private SlotHealth Finish(ServiceRecord service, Func<NodeId, NodeRecord?> findNode)
+    {
+        bool runsOnce = service.Spec.Mode.IsJob() || service.Spec.Restart.Condition != RestartCondition.Any;
+        return this with
+        {
+            Fault = Running == Newest ? null : FindFault(service, findNode),
+            IsFinished = runsOnce && Running is null && Current.Status.State == TaskState.Complete,
+            IsPeriodic = !runsOnce && HasPeriodicProgram(service.Spec),
+        };
+    }
+
+    private bool HasPeriodicProgram(ServiceSpec service)
+    {
+        // A short task history may have dropped the task that ended.
+        if (LastEnded is not { Status.State: TaskState.Complete })
+        {
+            return LastEnded is null && Cycle >= ShortestCycle && service.Restart.Delay >= ShortestCycle;
+        }
+
+        // A server that puts itself in the background exits with 0 too, but at once.
+        bool isWorker = service.Ports.IsEmpty && service.Routes.IsEmpty;
+        bool hasWorked = LastRunTime >= ServiceHealth.StableFor && service.Restart.Delay > DefaultRestartDelay;
+        return isWorker
+            ? hasWorked || service.Restart.Delay >= ShortestCycle || Cycle >= ShortestCycle
+            : LastRunTime >= ShortestCycle;
+    }
+
+    private TaskFault? FindFault(ServiceRecord service, Func<NodeId, NodeRecord?> findNode)
+    {
+        TaskRecord task = Running is null ? Current : Newest;
+        if (task.Status.State is TaskState.Complete or TaskState.Shutdown)
+        {
+            return null;
+        }
+
+        if (
+            task.Status.State.IsTerminal()
+            || task.Status.IsUnhealthy
+            || task.Status is { State: TaskState.Running, IsReady: false }
+        )
+        {
+            return FaultOfEnd(task);
+        }
+
+        if (!task.NodeId.IsNone && findNode(task.NodeId) is { Status.State: NodeState.Down } node)
+        {
+            return new(FaultCause.Node, node.Name);
+        }
+
+        if (task.DesiredState > TaskState.Running)
+        {
+            return null;
+        }
+
+        if (task.Status.Error.Length > 0)
+        {
+            return new(task.NodeId.IsNone ? FaultCause.Placement : FaultCause.Start, task.Status.Error);
+        }
+
+        if (task.WaitsForOthers)
+        {
+            IEnumerable<string> awaited = service.Spec.DependsOn.Select(static other => other.Service);
+            return new(FaultCause.Dependency, string.Join(", ", awaited));
+        }
+
+        return LastEnded is { Status.State: TaskState.Failed or TaskState.Rejected } ended ? FaultOfEnd(ended) : null;
+    }
+}

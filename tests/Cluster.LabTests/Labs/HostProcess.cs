@@ -27,8 +27,8 @@ internal sealed record HostProcess(string Host, string Program, int ProcessId, i
         {
             var arguments = File.ReadAllText(Path.Combine(process, "cmdline")).Split('\0');
             var program = Path.GetFileName(arguments[0]);
-            bool isNameServer = arguments is [_, "--serve-dns", ..];
-            if (isNameServer || !Programs.Contains(program, StringComparer.Ordinal) || !arguments.Any(argument => IsBelow(argument, runDirectory)))
+            bool isHelper = arguments is [_, "--serve-dns" or "--serve-routes", ..];
+            if (isHelper || !Programs.Contains(program, StringComparer.Ordinal) || !arguments.Any(argument => IsBelow(argument, runDirectory)))
             {
                 return null;
             }

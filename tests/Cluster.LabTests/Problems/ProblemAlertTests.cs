@@ -45,7 +45,14 @@ public sealed class ProblemAlertTests(ITestOutputHelper output)
 
     /// <summary>The machine's CPUs are shared with other labs, and may really be busy.</summary>
     private static IEnumerable<WebhookMessage> MessagesOf(WebhookReceiver webhook, string status) =>
-        webhook.Messages.Where(message => message.Status == status && message.Kind != "high-cpu");
+        webhook
+            .Messages.Where(message => message.Status == status && message.Kind != "high-cpu")
+            .Where(message => !IsEscalation(webhook, message));
+
+    /// <summary>A warning is sent again when it becomes critical. Whether it was sent before that depends on timing.</summary>
+    private static bool IsEscalation(WebhookReceiver webhook, WebhookMessage message) =>
+        message.Id == $"{message.AlertId}-critical"
+        && webhook.Messages.First(other => other.AlertId == message.AlertId).Id != message.Id;
 
     private static string NameOf(WebhookMessage message) => $"{message.Kind} {message.Subject}";
 

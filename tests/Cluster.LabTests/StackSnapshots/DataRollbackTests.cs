@@ -11,6 +11,7 @@ public sealed class DataRollbackTests(TwoMachinesFixture fixture, ITestOutputHel
 {
     private const string Manager = "m1";
     private const string Rollback = "stack rollback --with-data ledger";
+    private const string Locked = "is stopped until the managers have finished";
 
     [Fact]
     public Task A_destructive_migration_is_undone_although_the_rollback_is_interrupted() =>
@@ -38,19 +39,22 @@ public sealed class DataRollbackTests(TwoMachinesFixture fixture, ITestOutputHel
             Shows("nothing was rolled back", await ledger.FailAsync(Rollback));
             await ledger.HasAsync("v2", rows: "1", migrations: "v1 v2");
 
-            await ledger.InterruptRollbackAsync();
-            await ledger.RunAsync($"{Rollback} --abort");
+            string hold = await ledger.InterruptRollbackAsync();
+            Shows("stays at revision 2", await ledger.RunAsync($"{Rollback} --abort --detach"));
+            File.Delete(hold);
             await ledger.HasAsync("v2", rows: "1", migrations: "v1 v2");
 
-            await ledger.InterruptRollbackAsync();
+            hold = await ledger.InterruptRollbackAsync();
             await lab.KillDaemonAsync(Manager, ct);
             await lab.StartAsync(Manager, ct);
-            await ledger.PrintsAsync("status", "its rollback with data to revision 1 has not ended");
-            await ledger.PrintsAsync("explain ledger", "resumes it");
-            Shows("resumes it", await ledger.FailAsync("service scale ledger_web=2"));
-            Assert.DoesNotContain("Running", await ledger.RunAsync("stack ps ledger"), StringComparison.Ordinal);
+            await ledger.PrintsAsync("status --format json", "its rollback with data to revision 1 has not ended");
+            await ledger.PrintsAsync("explain ledger", Locked);
+            Shows(Locked, await ledger.FailAsync("service scale ledger_web=2"));
             await ledger.PrintsAsync($"{Rollback} --dry-run", "would restore");
-            await ledger.RunAsync(Rollback);
+
+            // No command resumes the rollback.
+            File.Delete(hold);
+            await ledger.Stack.HasOutcomesAsync("succeeded succeeded succeeded");
             await ledger.HasAsync("v1", rows: "1 2 3", migrations: "v1");
             await ledger.ReplicaIsRestoredAsync();
 
@@ -78,6 +82,8 @@ public sealed class DataRollbackTests(TwoMachinesFixture fixture, ITestOutputHel
 
     private sealed class Ledger(Lab lab, ITestOutputHelper output, CancellationToken ct)
     {
+        public LabStack Stack { get; } = new(lab, "ledger", ct);
+
         public async Task<string> DeployAsync(string version, string sql, params string[] flags)
         {
             string file = $$"""
@@ -103,6 +109,12 @@ public sealed class DataRollbackTests(TwoMachinesFixture fixture, ITestOutputHel
                     stop_grace_period: 1s
                     depends_on: {migrate: {condition: service_completed_successfully} }
                     deploy: {update_config: {monitor: 1s} }
+                  slow:
+                    image: lab/web:1
+                    entrypoint: [sh, -c, "trap 'while [ -e /hold ]; do sleep 0.2; done; exit' TERM; sleep 100000 & touch /up; wait"]
+                    x-cluster-readiness: {test: test -e /up, timeout: 1m}
+                    stop_grace_period: 10m
+                    deploy: {placement: {constraints: [node.role==worker]} }
                 volumes:
                   data:
                   files:
@@ -112,16 +124,29 @@ public sealed class DataRollbackTests(TwoMachinesFixture fixture, ITestOutputHel
             return Log((await lab.ClusterWithInputAsync(Manager, file, command, ct)).OrThrow());
         }
 
-        /// <summary>The command dies when it reports the first restored volume, because it cannot write.</summary>
-        public async Task InterruptRollbackAsync()
+        /// <summary>Begins a rollback that a stopping task holds up, and ends its client as a closed terminal does.</summary>
+        /// <returns>The file whose removal lets that task stop.</returns>
+        public async Task<string> InterruptRollbackAsync()
         {
-            CommandResult died = await lab.ExecuteAsync(
-                Manager,
-                ["sh", "-c", $"cluster {Rollback} --force >/dev/full"],
+            const string Script = $"""
+                env --default-signal=HUP cluster {Rollback} --force &
+                until cluster explain ledger | grep -q '{Locked}'; do kill -0 $!; sleep 0.2; done
+                kill -HUP $!
+                ! wait $!
+                """;
+            await Stack.ExecPrintsAsync("slow", "ls /up", "/up");
+            string hold = $"{(await Stack.FindRootsAsync("slow", 1))[0]}/hold";
+            string[] others = [.. await Stack.FindRootsAsync("db", 1), .. await Stack.FindRootsAsync("web", 1)];
+            await File.WriteAllTextAsync(hold, "", ct);
+
+            Log((await lab.ExecuteAsync(Manager, ["sh", "-ec", Script], ct)).OrThrow());
+            await Eventually.HoldsAsync(
+                "the other tasks have stopped",
+                Eventually.Patience,
+                _ => Task.FromResult(others.FirstOrDefault(Directory.Exists)),
                 ct
             );
-            Shows("may still be stopped", Log(died));
-            Shows("No space left", died.Errors);
+            return hold;
         }
 
         public Task<string> FindPrimaryAsync() => RunAsync("volume ls --filter name=ledger_files --format {{.Node}}");
@@ -131,9 +156,11 @@ public sealed class DataRollbackTests(TwoMachinesFixture fixture, ITestOutputHel
         {
             string primary = await FindPrimaryAsync();
             string replica = lab.Hosts.Single(host => host != primary);
-            string newest = (await RunAsync($"volume snapshot ls -a -q --node {replica} ledger_files")).Split('\n')[^1];
+            string newest = $"$(cluster volume snapshot ls -a -q --node {replica} ledger_files | tail -n 1)";
             string read = $"cluster volume save --node {replica} --snapshot {newest} ledger_files | tar -xO";
-            Assert.Equal(["v1"], (await lab.ExecuteAsync(Manager, ["sh", "-c", read], ct)).OrThrow().Lines);
+            await Stack.BecomesAsync("the replica", "v1", async () =>
+                (await lab.ExecuteAsync(Manager, ["sh", "-c", read], ct)).Output
+            );
         }
 
         public async Task HasAsync(string version, string rows, string migrations)

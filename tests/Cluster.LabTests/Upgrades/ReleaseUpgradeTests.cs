@@ -12,6 +12,7 @@ namespace Cluster.LabTests.Upgrades;
 /// A cluster of the last release becomes one of today, node by node, as people upgrade: a page is asked for all the time, and a database with a
 /// volume and a secret writes. No request fails, no container is started again, and until the last manager is upgraded every node could go back.
 /// A route keeps its certificate, a replicated volume keeps its data and snapshot, and every node ends up with today's proxy.
+/// A release and a rollback with data that began before the upgrade finish after it, and the old command line still works.
 /// </summary>
 [Collection(ReleaseLabCollection.Name)]
 public sealed class ReleaseUpgradeTests(ReleaseLabFixture fixture, ITestOutputHelper output)
@@ -43,6 +44,8 @@ public sealed class ReleaseUpgradeTests(ReleaseLabFixture fixture, ITestOutputHe
         var containers = await UntouchedContainers.ListAsync(lab, lab.Hosts, ct);
         var volume = new UpgradedVolume(lab);
         await volume.CreateAsync(ct); // Its task is not among the untouched containers, because it moves.
+        var stacks = new UpgradedStacks(lab, ct);
+        await stacks.BeginAsync();
         var route = new UpgradedRoute(lab);
         await route.RecordAsync(ct);
         await AllNodesRunAsync(lab, route, released, ct);
@@ -86,7 +89,7 @@ public sealed class ReleaseUpgradeTests(ReleaseLabFixture fixture, ITestOutputHe
         await IsWholeAsync(lab, ct);
         await volume.MoveAsync(ct);
         await volume.AssertSnapshotRestoresAsync(ct);
-        await volume.RemoveServiceAsync(ct);
+        await Task.WhenAll(volume.RemoveServiceAsync(ct), stacks.FinishAsync());
         await RemoveAsync(lab, ct);
 
         async Task UpgradeAsync(string host, string programs)
@@ -97,7 +100,7 @@ public sealed class ReleaseUpgradeTests(ReleaseLabFixture fixture, ITestOutputHe
             await route.AssertServedAsync(host, ct);
             output.WriteLine($"{host} runs {Path.GetFileName(programs)}: {await load.CountFailuresAsync()} requests failed");
         }
-    });
+    }, more: Eventually.Patience);
 
     /// <summary>Every node reports the version of these binaries, and serves the route with their proxy.</summary>
     private static async Task AllNodesRunAsync(Lab lab, UpgradedRoute route, string programs, CancellationToken ct)

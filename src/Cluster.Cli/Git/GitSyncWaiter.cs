@@ -1,6 +1,7 @@
 using Cluster.Cli.Stacks;
 using Cluster.Client.Stacks;
 using Cluster.Model.Git;
+using Cluster.Model.Objects;
 using Cluster.Model.Time;
 using Grpc.Core;
 using V1 = Cluster.Api.V1;
@@ -22,6 +23,9 @@ internal sealed class GitSyncWaiter(DaemonConnection daemon, CliContext context,
     private Task? _services;
     private ulong _servicesAttempt;
     private bool _hasHostKeys;
+
+    /// <summary>The attempt that has deployed the commit which this command asked for.</summary>
+    private GitAttempt? _own;
 
     /// <param name="requested">The stack as the request has left it.</param>
     /// <param name="timeout">Null means no timeout.</param>
@@ -69,6 +73,7 @@ internal sealed class GitSyncWaiter(DaemonConnection daemon, CliContext context,
                 return git;
             }
 
+            await RequireOwnReleaseAsync(stack, git, request, ct);
             await ShowOutputAsync(stackId, attempt, ct);
             bool isShown = _servicesAttempt == attempt.Number || _services is { IsCompleted: false };
             if (attempt is { State: GitAttemptState.Deploying, Content: { } content } && !isShown)
@@ -82,6 +87,27 @@ internal sealed class GitSyncWaiter(DaemonConnection daemon, CliContext context,
         catch (RpcException e) when (e.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded)
         {
             return null;
+        }
+    }
+
+    /// <summary>The success of a newer commit is not that of this sync.</summary>
+    private async Task RequireOwnReleaseAsync(V1.Stack stack, GitSync git, long request, CancellationToken ct)
+    {
+        _own ??= Array.Find([git.Overtaken, git.Attempt], one => one is { Revision: > 0 } && one.Request >= request);
+        if (_own is null || _own.Commit == git.Attempt!.Commit || _own.Revision == stack.Revision.Number)
+        {
+            return;
+        }
+
+        StackRelease release = await StackPolling.ReleaseOfAsync(daemon, stack.ToModel(), _own.Revision, ct);
+        string commit = $"commit {GitSync.Abbreviate(_own.Commit)}";
+        if (release.State != ReleaseState.Succeeded)
+        {
+            throw new CliException(
+                release.State == ReleaseState.Failed
+                    ? $"{commit} failed: {release.Reason}"
+                    : $"{commit} was superseded by commit {GitSync.Abbreviate(git.Attempt.Commit)}"
+            );
         }
     }
 

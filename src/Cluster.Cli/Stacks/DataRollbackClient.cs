@@ -209,7 +209,8 @@ internal sealed class DataRollbackClient(CliContext context, DaemonConnection da
         catch (RpcException e)
             when (e.StatusCode == StatusCode.Unimplemented || e.Reason() == Model.ErrorReasons.UpgradeNeeded)
         {
-            throw new CliException(Model.FeatureLevels.TooLow("--with-data cannot be used").Message);
+            string refusal = Model.FeatureLevels.TooLow("--with-data cannot be used").Message;
+            throw new CliException($"{refusal}; until then, use the command line of the oldest manager");
         }
     }
 }

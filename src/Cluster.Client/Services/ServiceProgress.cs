@@ -50,11 +50,17 @@ internal sealed class ServiceProgress(ServiceRecord service, IEnumerable<TaskRec
     {
         _rollout = null;
         if (change is { Task: { } ended, Deleted: true }) _tasks.Remove(TaskId.Parse(ended.Id));
-        else if (change is { Node: { } gone, Deleted: true }) _nodes.Remove(NodeId.Parse(gone.Id));
+        else if (change is { Node: { } gone, Deleted: true }) MarkDown(NodeId.Parse(gone.Id));
         else if (change is { Service: not null, Deleted: true }) Service = Service with { Removing = true };
         else if (change.Task?.ToModel() is { } task && IsNews(task)) _tasks[task.Id] = task;
         else if (change.Node?.ToModel() is { } node) _nodes[node.Id] = node;
         else if (change.Service?.ToModel() is { } changed && changed.Meta.Version > Service.Meta.Version) Service = changed;
+    }
+
+    /// <summary>The tasks of a removed node will never report again.</summary>
+    private void MarkDown(NodeId id)
+    {
+        if (_nodes.TryGetValue(id, out NodeRecord? node)) _nodes[id] = node with { Status = node.Status with { State = NodeState.Down } };
     }
 
     private bool IsNews(TaskRecord task) => !_tasks.TryGetValue(task.Id, out TaskRecord? held) || task.Meta.Version > held.Meta.Version;

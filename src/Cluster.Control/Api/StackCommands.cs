@@ -99,7 +99,8 @@ public static class StackCommands
         if (recordsDeclared) next = WithTargets(transaction, next, deployer.Changes, unfinished);
 
         // A release that did not succeed keeps its verdict, so another attempt is a new one even if it changes nothing.
-        bool isRetry = stack?.Release is { State: ReleaseState.Failed or ReleaseState.Superseded };
+        bool isRetry = stack?.Release is { State: ReleaseState.Failed or ReleaseState.Superseded }
+            || (stack?.Release is { State: ReleaseState.Succeeded } && next.Release is { Targets.IsEmpty: false });
         bool isUnchanged = deployer.Changes.Count == 0 && !withData;
         if (stack is not null && isUnchanged && !isRetry) next = stack;
         else if (former is not null) RevisionHistory.Keep(transaction, former, new TransactionWriter(transaction));

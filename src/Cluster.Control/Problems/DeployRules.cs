@@ -71,6 +71,13 @@ internal static class DeployRules
                     Grace = isInProgress ? situation.Limits.MaintenanceTimeout : TimeSpan.Zero,
                 };
             }
+            else if (stack.Lock is not null)
+            {
+                yield return symptom.Says($"stack {stack.Name} is locked", stack.DescribeLock(), explain) with
+                {
+                    Grace = situation.Limits.MaintenanceTimeout,
+                };
+            }
             else if (hasFailed && situation.Now - stack.Meta.UpdatedAt < situation.Limits.EventDuration)
             {
                 yield return symptom.Says($"stack {stack.Name} stays at its revision", stack.OperationFailure, explain);

@@ -8,8 +8,11 @@ namespace Cluster.Control.Problems;
 /// <summary>Finds services that run fewer tasks than they want, and jobs that get no node.</summary>
 internal static class ReplicaRules
 {
-    /// <summary>For a task that gets no node, is rejected or is not restarted, and for a service that has lost its last task.</summary>
+    /// <summary>For a task that gets no node, is rejected, or is not restarted.</summary>
     private static readonly TimeSpan StuckGrace = TimeSpan.FromSeconds(30);
+
+    /// <summary>For a service that has lost its last task, whatever the reason. It is reported within a minute.</summary>
+    private static readonly TimeSpan OutageGrace = TimeSpan.FromSeconds(45);
 
     /// <summary>For a task that is being retried. A crash loop is found sooner.</summary>
     private static readonly TimeSpan RetryGrace = TimeSpan.FromMinutes(2);
@@ -48,9 +51,9 @@ internal static class ReplicaRules
             shortage = new($"its new tasks are starting{obstacle}", StartGrace);
         }
 
-        if (isOutage && shortage.Grace > StuckGrace)
+        if (isOutage && shortage.Grace > OutageGrace)
         {
-            shortage = shortage with { Grace = StuckGrace };
+            shortage = shortage with { Grace = OutageGrace };
         }
 
         string name = service.Spec.Name;

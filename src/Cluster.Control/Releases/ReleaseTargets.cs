@@ -42,9 +42,12 @@ internal static class ReleaseTargets
         ServiceId[] unfinished
     )
     {
-        // The fix for one service must not fail for another. But a release that only repeats a failed one proves nothing.
+        // The fix for one service must not fail for another. But a release that changes no service asks whether
+        // the file works, so it answers for every change that has not succeeded yet.
         bool IsTakenOver(ServiceRecord service) =>
-            unfinished.Contains(service.Id) && (changed.Count == 0 || !WasBroken(view, service));
+            changed.Count == 0
+                ? unfinished.Contains(service.Id) || service.Update is { IsUnfinished: true }
+                : unfinished.Contains(service.Id) && !WasBroken(view, service);
         return
         [
             .. services
@@ -77,6 +80,12 @@ internal static class ReleaseTargets
             && service is { Spec: { Replicas: 0, Scaling: null }, Update: not { IsRollback: true } };
         return spec is null || isStopped ? null : view.RolloutOf(service, new(target.Revision) { Spec = spec });
     }
+
+    /// <summary>Whether a target has reached its goal only because it has scaled to zero or lost its nodes.</summary>
+    public static bool HasIdle(StoreView view, StackRelease release) =>
+        release.Targets.Any(target =>
+            RolloutOf(view, target) is { Wanted: 0 } idle && (target.Replicas > 0 || idle.Service.Spec.Mode.IsGlobal())
+        );
 
     /// <summary>Whether the service fails by itself, and no change to it is in progress.</summary>
     private static bool WasBroken(StoreView view, ServiceRecord service)

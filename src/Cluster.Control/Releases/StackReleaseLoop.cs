@@ -151,6 +151,7 @@ internal sealed class StackReleaseLoop : IControlLoop
             hasSucceeded
             && !stack.IsLocked
             && release is { State: ReleaseState.Failed, Origin: not ReleaseOrigin.Unspecified };
+        recovers = recovers && !ReleaseTargets.HasIdle(view, release);
         bool isDecided = release.State == ReleaseState.Deploying && verdict.State != ReleaseState.Deploying;
         if (!recovers && !isDecided)
         {

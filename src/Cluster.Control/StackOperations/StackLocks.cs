@@ -44,6 +44,15 @@ public static class StackLocks
         }
     }
 
+    /// <summary>Cancels a deployment that is still taking its snapshot, so that a rollback never has to wait for one.</summary>
+    public static void CancelSnapshot(WorkingTransaction transaction, StackId id)
+    {
+        if (transaction.GetStack(id) is { Lock.Operation: StackOperation.Snapshot } stack)
+        {
+            transaction.Put(stack with { Lock = null });
+        }
+    }
+
     /// <summary>Returns why an operation must not continue, or null.</summary>
     /// <param name="locked">The stack as the operation has locked it.</param>
     public static ClusterError? Check(StoreView view, StackRecord locked)
@@ -116,7 +125,8 @@ public static class StackLocks
         stack switch
         {
             { Removing: true } => false,
-            { DataRollback.Owner.Length: > 0, Lock: null } => view.Cluster is { FeatureLevel: >= FeatureLevels.Fourth },
+            { DataRollback.Owner.Length: > 0, Lock: null, OperationFailure: "" } => view.Cluster
+                is { FeatureLevel: >= FeatureLevels.Fourth },
             _ => stack is { DataRollback: null, Lock: not null },
         };
 

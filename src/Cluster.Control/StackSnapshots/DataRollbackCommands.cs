@@ -75,7 +75,17 @@ public sealed class DataRollbackCommands(WorkingTransaction transaction, StackRe
             return NotBegun();
         }
 
-        transaction.Put(stack with { DataRollback = rollback with { Owner = owner }, Lock = null });
+        // The client may be undoing the rollback, so the leader must not finish it when that client is lost.
+        bool isOpen = rollback.IsRestoring && transaction.Cluster is { FeatureLevel: >= FeatureLevels.Fourth };
+        string failure = isOpen ? "a client has taken over its rollback with data, and has not finished" : "";
+        transaction.Put(
+            stack with
+            {
+                DataRollback = rollback with { Owner = owner },
+                Lock = null,
+                OperationFailure = failure,
+            }
+        );
         return Current();
     }
 
@@ -174,7 +184,8 @@ public sealed class DataRollbackCommands(WorkingTransaction transaction, StackRe
         return Current();
     }
 
-    private Result<StackDeployment> RestoreSpecs(StackSnapshot target)
+    /// <summary>Writes the specs of the last step.</summary>
+    public Result<StackDeployment> RestoreSpecs(StackSnapshot target)
     {
         StackHold.Release(transaction, stack);
         return StackCommands.Rollback(transaction, stack.Id, target.Revision, ids, withData: true);

@@ -60,7 +60,7 @@ public static class DataRollbackSteps
     {
         if (
             (
-                SnapshotChecks.CheckRestorable(view, stack.Name, stack.DataRollback!.Target)
+                SnapshotChecks.CheckInPlace(view, stack.DataRollback!.Target)
                 ?? StackHold.CheckStoppable(view, stack.Name)
             ) is
             { } obstacle

@@ -95,8 +95,11 @@ public static class SnapshotHistory
         return writer != revision;
     }
 
-    private static int? FindDefault(StoreView view, StackRecord stack) =>
-        stack.Release is { RestoresData: true }
-            ? stack.Revision.Number - 1
+    private static int? FindDefault(StoreView view, StackRecord stack)
+    {
+        int latest = stack.Revision.Number - (stack.Release is { Origin: ReleaseOrigin.Recovery } ? 1 : 0);
+        return StackReleases.Find(view, stack, latest) is { RestoresData: true }
+            ? latest - 1
             : StackReleases.FindRollbackTarget(view, stack)?.Key.Number;
+    }
 }

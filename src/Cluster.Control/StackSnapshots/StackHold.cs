@@ -37,7 +37,7 @@ public static class StackHold
 
     internal static void Set(WorkingTransaction transaction, StackRecord stack, DataRollback rollback)
     {
-        transaction.Put(stack with { DataRollback = rollback });
+        transaction.Put(stack with { DataRollback = rollback, OperationFailure = "" });
         foreach (ServiceRecord service in ServicesOf(transaction, stack.Name))
         {
             transaction.Put(service with { IsHeld = true });

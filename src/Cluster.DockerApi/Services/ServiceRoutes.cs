@@ -94,6 +94,7 @@ internal sealed class ServiceRoutes(NodeConnection node, RegistryLogins logins)
                 ofLogin = await logins.TakeAsync(call.Header(RegistryLogins.Header), spec, call.Ct);
                 (spec, warning) = await PinAsync(spec, service.Spec.ToModel(), call.Ct);
                 UpdateServiceRequest update = new() { ServiceId = service.Id, Spec = spec.ToProto(), ClientNotes = NotesOf(body, call) };
+                update.RemoveReadiness = service.Spec.Container.Readiness is not null && spec.Container.Readiness is null;
                 await ServiceVersions.ChangeAsync(node, service, version, async present =>
                 {
                     UpdateServiceResponse updated = await node.ChangeAsync(

@@ -59,6 +59,8 @@ internal sealed partial class ControlService
         RequestId requestId = ReadRequestId(request.RequestId);
         Model.Specs.ServiceSpec spec = request.Spec.ToModel();
         Model.Specs.ServiceSpec? before = control.Committed.Current.GetService(id)?.Spec;
+        if (before?.Container.Readiness is { } readiness && spec.Container.Readiness is null && !request.RemoveReadiness)
+            spec = spec with { Container = spec.Container with { Readiness = readiness } };
         ServiceRecord service = (await control.SubmitAsync(
             ActorOf(context), requestId, ServiceCommands.UpdateRequest,
             tx => new ServiceOrders(tx, NotesOf(request.ClientNotes), ids).Update(id, request.Version, spec, request.ReleaseVolumes),

@@ -97,8 +97,12 @@ internal sealed partial class ControlService
         RequestId requestId = ReadRequestId(request.RequestId);
         StackDeployment deployment = (await control.SubmitAsync(
             ActorOf(context), requestId, StackCommands.RollbackRequest.For(requestId),
-            tx => ReleaseRequests.Remember(
-                tx, requestId, GitSourceCommands.PauseAfter(tx, StackCommands.Rollback(tx, id, request.Revision, ids), "after a rollback")),
+            tx =>
+            {
+                Control.StackOperations.StackLocks.CancelSnapshot(tx, id);
+                Result<StackDeployment> restored = StackCommands.Rollback(tx, id, request.Revision, ids);
+                return ReleaseRequests.Remember(tx, requestId, GitSourceCommands.PauseAfter(tx, restored, "after a rollback"));
+            },
             context.CancellationToken)).OrThrow();
         return new RollbackStackResponse { Stack = deployment.Stack.ToProto(), Changes = { deployment.Changes.Select(ToProto) } };
     });

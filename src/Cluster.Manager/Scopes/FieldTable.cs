@@ -113,7 +113,9 @@ internal static class FieldTable
             ["ForecastFailureRequest"] = new("nodes service stack"),
             ["CreateServiceRequest"] = new("request_id spec client_notes"),
             ["ClientNotes"] = new("notes"),
-            ["UpdateServiceRequest"] = new("request_id service_id version spec release_volumes client_notes"),
+            ["UpdateServiceRequest"] = new(
+                "request_id service_id version spec release_volumes remove_readiness client_notes"
+            ),
             ["RollbackServiceRequest"] = new("request_id service_id version revision"),
             ["SteerUpdateRequest"] = new("request_id service_id action"),
             ["RemoveServiceRequest"] = new("request_id service_id client_notes"),

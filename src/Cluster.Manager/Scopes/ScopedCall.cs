@@ -165,7 +165,7 @@ internal sealed class ScopedCall(
     private ClusterError? CheckBeforeCommand(WorkingTransaction transaction) =>
         _firstRequest is null ? null : Denied(CheckRequest(ViewOf(transaction), _firstRequest));
 
-    private ClusterError? CheckChanges(WorkingTransaction transaction) =>
+    public ClusterError? CheckChanges(WorkingTransaction transaction) =>
         rule.ChangesOnlyCaller ? null : Denied(ChangeCheck.Check(ViewOf(transaction), transaction.Changes));
 
     private bool IsInRequest(string name) =>

@@ -37,14 +37,14 @@ internal sealed class DataRollbacks(ManagerEventLoop control, NodeVolumeCalls no
             return await CheckAsync(view, Plan(), caller, ct);
         }
 
-        if (
-            !aborts
-            && !caller.SeesAll
-            && stack.DataRollback is null
-            && stack.Revision.Number == request.CurrentRevision
-        )
+        if (!aborts && !caller.SeesAll && stack.Revision.Number == request.CurrentRevision)
         {
-            caller.RequireAccess((await LocateAsync(view, Plan().Stack, ct)).All);
+            // The last step runs after this call, and so without the check of what a scoped caller's commands write.
+            StackRecord planned = Plan().Stack;
+            WorkingTransaction trial = new(view, view.Time);
+            new DataRollbackCommands(trial, stack, "", ids).RestoreSpecs(planned.DataRollback!.Target).OrThrow();
+            caller.RequireAccess(trial);
+            caller.RequireAccess((await LocateAsync(view, planned, ct)).All);
         }
 
         Result<StackDeployment> begun = await control.SubmitAsync(

@@ -26,6 +26,15 @@ internal sealed record OperationCaller(string Actor, ScopedCall? Scope = null)
         }
     }
 
+    /// <exception cref="RpcException">The transaction has written something outside the caller's scope.</exception>
+    public void RequireAccess(Store.WorkingTransaction trial)
+    {
+        if (Scope?.CheckChanges(trial) is { } denied)
+        {
+            throw denied.ToRpcException();
+        }
+    }
+
     private static ClusterError? Check(ScopedView view, StackVolume volume)
     {
         bool isForeign = volume.Listed is { } listed && !VolumeLabelCheck.IsOwn(view, listed);

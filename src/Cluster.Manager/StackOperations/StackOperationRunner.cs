@@ -32,11 +32,15 @@ internal sealed partial class StackOperationRunner(
     /// <summary>Well below the time for which a manager forwards a call.</summary>
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(5);
 
+    /// <summary>How long a client may work on volumes through another manager, where this one does not see it.</summary>
+    private static readonly TimeSpan UnseenWork = TimeSpan.FromMinutes(10);
+
     /// <summary>How long a result is kept for a client that asks again.</summary>
     private static readonly TimeSpan KeptFor = TimeSpan.FromMinutes(1);
 
     private readonly ConcurrentDictionary<(string Actor, RequestId Id, Type Response), Lazy<Task>> _requests = new();
     private readonly ConcurrentDictionary<StackId, long> _idleSince = new();
+    private readonly ConcurrentDictionary<StackId, long> _clientSeenAt = new();
 
     /// <summary>Only <see cref="RunAsync"/> uses this and the next.</summary>
     private readonly Dictionary<StackId, Task> _rollbacks = [];
@@ -83,7 +87,14 @@ internal sealed partial class StackOperationRunner(
     }
 
     /// <summary>Notes that a client which takes the steps of a rollback itself is alive.</summary>
-    public void NoteClient(StackId stack) => _idleSince.TryRemove(stack, out _);
+    public void NoteClient(StackId stack)
+    {
+        _idleSince.TryRemove(stack, out _);
+        if (control.Committed.Current.Nodes.Count(static node => node.Manager is not null) > 1)
+        {
+            _clientSeenAt[stack] = time.GetTimestamp();
+        }
+    }
 
     public async Task RunAsync(CancellationToken ct)
     {
@@ -105,6 +116,7 @@ internal sealed partial class StackOperationRunner(
             _requests.Clear();
             _endedAt.Clear();
             _idleSince.Clear();
+            _clientSeenAt.Clear();
             await first;
         }
     }
@@ -144,13 +156,17 @@ internal sealed partial class StackOperationRunner(
     private bool IsAtWork(StackRecord stack) =>
         stack.Lock is { } held
             ? _requests.Any(one => one.Key.Id == held.Request && !one.Value.Value.IsCompleted)
-            : stack.DataRollback!.Target.Volumes.Any(volume => relay.BusyVolumes.Contains(volume.Name));
+            : stack.DataRollback!.Target.Volumes.Any(volume => relay.BusyVolumes.Contains(volume.Name))
+                || MayWorkElsewhere(stack.Id);
+
+    private bool MayWorkElsewhere(StackId stack) =>
+        _clientSeenAt.TryGetValue(stack, out long seen) && time.GetElapsedTime(seen) < UnseenWork;
 
     private async Task RecoverAsync(StackRecord[] idle, CancellationToken ct)
     {
         foreach (StackId busy in _idleSince.Keys.Except(idle.Select(static stack => stack.Id)))
         {
-            NoteClient(busy);
+            _idleSince.TryRemove(busy, out _);
         }
 
         foreach (StackRecord stack in idle)

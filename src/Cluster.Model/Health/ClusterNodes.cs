@@ -7,10 +7,14 @@ namespace Cluster.Model.Health;
 /// <param name="All">Is read only for global services.</param>
 public sealed record ClusterNodes(Func<NodeId, NodeRecord?> Find, IEnumerable<NodeRecord> All)
 {
-    public static ClusterNodes Of(IReadOnlyDictionary<NodeId, NodeRecord> nodes) =>
-        new(id => nodes.GetValueOrDefault(id), nodes.Values);
+    /// <summary>Whether an unknown node has joined since, rather than left. The managers end the tasks of a removed one.</summary>
+    private bool MayLackNew { get; init; }
 
-    public bool IsUp(NodeId id) => Find(id) is { Status.State: not NodeState.Down };
+    /// <summary>Takes a client's list, which was not read at the same instant as the tasks.</summary>
+    public static ClusterNodes Of(IReadOnlyDictionary<NodeId, NodeRecord> nodes) =>
+        new(id => nodes.GetValueOrDefault(id), nodes.Values) { MayLackNew = true };
+
+    public bool IsUp(NodeId id) => Find(id) is { } node ? node.Status.State != NodeState.Down : MayLackNew;
 
     /// <summary>Returns the active nodes on which a global service belongs, including those that cannot start tasks.</summary>
     public IEnumerable<NodeRecord> EligibleFor(ServiceSpec service)

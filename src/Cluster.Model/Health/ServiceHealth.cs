@@ -59,7 +59,7 @@ public sealed record ServiceHealth
         SlotHealth[] slots =
         [
             .. SlotHealth
-                .Of(service, tasks, nodes.Find)
+                .Of(service, tasks, nodes)
                 .Where(slot => slot.Newest.SlotNode.IsNone || nodes.IsUp(slot.Newest.SlotNode)),
         ];
         SlotHealth[] faulty = Array.FindAll(slots, static slot => slot.Fault is not null);

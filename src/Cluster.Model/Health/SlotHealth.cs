@@ -65,12 +65,8 @@ public readonly record struct SlotHealth(TaskRecord Newest, TaskRecord? Before, 
     /// <summary>Returns the slots in order. Those that were scaled away or of an earlier run are left out.</summary>
     /// <param name="service">The service.</param>
     /// <param name="tasks">All its tasks, ordered by slot.</param>
-    /// <param name="findNode">Returns null for a node that was removed.</param>
-    internal static IEnumerable<SlotHealth> Of(
-        ServiceRecord service,
-        IEnumerable<TaskRecord> tasks,
-        Func<NodeId, NodeRecord?> findNode
-    )
+    /// <param name="nodes">The nodes of the tasks.</param>
+    internal static IEnumerable<SlotHealth> Of(ServiceRecord service, IEnumerable<TaskRecord> tasks, ClusterNodes nodes)
     {
         SlotHealth? slot = null;
         foreach (TaskRecord task in tasks)
@@ -83,22 +79,21 @@ public readonly record struct SlotHealth(TaskRecord Newest, TaskRecord? Before, 
             if (slot is { } full && full.Newest.Slot != task.Slot)
             {
                 slot = null;
-                yield return full.Finish(service, findNode);
+                yield return full.Finish(service, nodes);
             }
 
             SlotHealth added = slot?.Add(task) ?? new(task, null, null, null);
             bool isBetter = added.Running is null || IsNewer(task, added.Running);
-            slot = isBetter && Serves(task, findNode) ? added with { Running = task } : added;
+            slot = isBetter && Serves(task, nodes) ? added with { Running = task } : added;
         }
 
-        if (slot?.Finish(service, findNode) is { } last)
+        if (slot?.Finish(service, nodes) is { } last)
         {
             yield return last;
         }
     }
 
-    private static bool Serves(TaskRecord task, Func<NodeId, NodeRecord?> findNode) =>
-        task.IsReady && findNode(task.NodeId) is { Status.State: not NodeState.Down };
+    private static bool Serves(TaskRecord task, ClusterNodes nodes) => task.IsReady && nodes.IsUp(task.NodeId);
 
     private static bool IsNewer(TaskRecord task, TaskRecord other) =>
         (task.Meta.CreatedVersion, other.DesiredState).CompareTo((other.Meta.CreatedVersion, task.DesiredState)) > 0;
@@ -123,12 +118,12 @@ public readonly record struct SlotHealth(TaskRecord Newest, TaskRecord? Before, 
         return Before is null || IsNewer(task, Before) ? slot with { Before = task } : slot;
     }
 
-    private SlotHealth Finish(ServiceRecord service, Func<NodeId, NodeRecord?> findNode)
+    private SlotHealth Finish(ServiceRecord service, ClusterNodes nodes)
     {
         bool runsOnce = service.Spec.Mode.IsJob() || service.Spec.Restart.Condition != RestartCondition.Any;
         return this with
         {
-            Fault = Running == Newest ? null : FindFault(service, findNode),
+            Fault = Running == Newest ? null : FindFault(service, nodes),
             IsFinished = runsOnce && Running is null && Current.Status.State == TaskState.Complete,
             IsPeriodic = !runsOnce && HasPeriodicProgram(service.Spec),
         };
@@ -150,7 +145,7 @@ public readonly record struct SlotHealth(TaskRecord Newest, TaskRecord? Before, 
             : LastRunTime >= ShortestCycle;
     }
 
-    private TaskFault? FindFault(ServiceRecord service, Func<NodeId, NodeRecord?> findNode)
+    private TaskFault? FindFault(ServiceRecord service, ClusterNodes nodes)
     {
         TaskRecord task = Running is null ? Current : Newest;
         if (task.Status.State is TaskState.Complete or TaskState.Shutdown)
@@ -167,7 +162,7 @@ public readonly record struct SlotHealth(TaskRecord Newest, TaskRecord? Before, 
             return FaultOfEnd(task);
         }
 
-        if (!task.NodeId.IsNone && findNode(task.NodeId) is { Status.State: NodeState.Down } node)
+        if (!task.NodeId.IsNone && nodes.Find(task.NodeId) is { Status.State: NodeState.Down } node)
         {
             return new(FaultCause.Node, node.Name);
         }

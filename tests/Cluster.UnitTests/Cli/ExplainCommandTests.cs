@@ -130,7 +130,7 @@ public sealed class ExplainCommandTests : IAsyncLifetime
         _daemon.Control.Tasks.AddRange([ended, next]);
         _daemon.Logs.Batches.Add(new LogBatch { Lines = { FakeLogs.Line(ended.Id, "its last words\n") } });
         string text = await _daemon.OkAsync("explain", "web");
-        Assert.StartsWith("service web: 0 of 1 tasks running\n  web.1: ", text, StringComparison.Ordinal);
+        Assert.StartsWith("service web: 0 of 2 tasks running\n  web.1: ", text, StringComparison.Ordinal);
         Assert.Contains(expected, text, StringComparison.Ordinal);
         Assert.Contains(command, text, StringComparison.Ordinal);
         Assert.Equal(exitCode is not null, text.Contains("\n      its last words\n", StringComparison.Ordinal));
@@ -146,7 +146,7 @@ public sealed class ExplainCommandTests : IAsyncLifetime
         _daemon.Control.Tasks.Clear();
         _daemon.Control.Tasks.Add(starting);
         Assert.Equal(
-            "service web: 0 of 1 tasks running\n  web.1: started 5 minutes ago, not healthy yet: connection refused\n"
+            "service web: 0 of 2 tasks running\n  web.1: started 5 minutes ago, not healthy yet: connection refused\n"
                 + "    'cluster task exec web.1 COMMAND' runs a command in its container\n",
             await _daemon.OkAsync("explain", "web"));
     }

@@ -54,7 +54,8 @@ public sealed class GlobalServiceCommandTests : IAsyncLifetime
         Assert.True(progress.IsConverged());
         progress.Apply(new() { Node = (paused with { Spec = node.Spec }).ToProto() });
         Assert.Equal((2, false), (progress.Rollout.Wanted, progress.IsConverged()));
-        progress.Apply(new() { Node = (paused with { Spec = node.Spec, Description = paused.Description with { Architecture = "arm64" } }).ToProto() });
+        var otherPlatform = paused with { Spec = node.Spec, Description = paused.Description with { Architecture = "arm64" } };
+        progress.Apply(new() { Node = otherPlatform.ToProto() });
         Assert.Equal((1, true), (progress.Rollout.Wanted, progress.IsConverged()));
     }
 

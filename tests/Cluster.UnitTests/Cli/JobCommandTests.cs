@@ -105,6 +105,7 @@ public sealed class JobCommandTests : IAsyncLifetime
             ],
             []);
         Assert.Equal((1, false, false), (progress.Rollout.Done, progress.IsConverged(), progress.GivenUp() is not null));
+        progress.Apply(new() { Task = Records.Task(6, 2, TaskState.Running), Deleted = true });
         progress.Apply(new() { Task = Records.Task(7, 2, TaskState.Complete, TaskState.Shutdown) });
         Assert.Equal((2, true), (progress.Rollout.Done, progress.IsConverged()));
         progress.Apply(new() { Task = Records.Task(8, 2, TaskState.Failed, TaskState.Shutdown) });

@@ -195,6 +195,7 @@ public sealed class ServiceUpdateTests : IAsyncLifetime
             (service.Update, service.PreviousSpec) = (Status(UpdateState.Updating, ""), Records.Web(1).Spec);
             Service later = service.Clone();
             later.Update = Status(state, message);
+            if (state != UpdateState.Paused) later.Revision = new() { Number = 2 };
             _daemon.Control.Services[0] = later;
         };
         Assert.Contains(error, await _daemon.FailAsync("service", "update", "--force", "web"), StringComparison.Ordinal);

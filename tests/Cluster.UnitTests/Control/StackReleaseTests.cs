@@ -90,7 +90,7 @@ public sealed class StackReleaseTests
     public void Fails_a_first_release_whose_tasks_keep_exiting_and_refuses_to_return_to_it()
     {
         Release($"{Broken}:1");
-        Assert.Equal("service app_web: its tasks keep exiting", Stack.Release!.Reason);
+        Assert.Equal("service app_web: its tasks keep exiting: exit status 1", Stack.Release!.Reason);
 
         Release($"{Broken}:2");
         ClusterError error = _scene.Refuses(t => StackCommands.Rollback(t, Stack.Id, 0, _scene.Ids));

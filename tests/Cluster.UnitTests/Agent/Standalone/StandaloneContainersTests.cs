@@ -302,7 +302,7 @@ public sealed class StandaloneContainersTests : LocalMachineTest
         await begun.Task.WaitAsync(Ct);
         await Machine.RestartAsync(isReboot: false);
         await Machine.Containers.NetworksOfCluster.ReconcileAsync([], Ct);
-        Assert.Equal([id], Machine.Machine.Networks.Keys);
+        Machine.Runtime.Change(() => Assert.Equal([id], Machine.Machine.Networks.Keys));
     }
 
     [Fact]

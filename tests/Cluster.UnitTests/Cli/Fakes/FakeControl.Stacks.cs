@@ -22,6 +22,7 @@ internal sealed partial class FakeControl
         Stack stack = new() { Id = "00000000000000000000000k1", Name = request.Spec.Name, Revision = StackRevision };
         Stacks.Add(stack);
         DeployStackResponse response = new() { Stack = stack, Changes = { StackChanges } };
+        response.Warnings.Add(request.Spec.Services.SelectMany(service => RemarksOn(before: null, service).Warnings));
         if (!request.DryRun) return Change(request, response);
         (response.Before, response.After) = (StackRevisions.FirstOrDefault(), StackRevisions.LastOrDefault());
         response.Files.Add(StackFiles);

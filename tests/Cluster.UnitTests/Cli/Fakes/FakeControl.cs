@@ -164,7 +164,9 @@ internal sealed partial class FakeControl : Cluster.Api.V1.Control.ControlBase
     {
         Service service = Records.Service(request.Spec);
         service.ClientNotes.Add((request.ClientNotes ?? new()).Notes);
-        Task<CreateServiceResponse> answer = Change(request, new CreateServiceResponse { Service = service });
+        var (warnings, notes) = RemarksOn(before: null, request.Spec);
+        Task<CreateServiceResponse> answer =
+            Change(request, new CreateServiceResponse { Service = service, Warnings = { warnings }, Notes = { notes } });
         Services.Add(service);
         OnService?.Invoke(service);
         return answer;
@@ -173,10 +175,22 @@ internal sealed partial class FakeControl : Cluster.Api.V1.Control.ControlBase
     public override Task<UpdateServiceResponse> UpdateService(UpdateServiceRequest request, ServerCallContext context)
     {
         Service service = Services.Find(s => s.Id == request.ServiceId)!;
-        Task<UpdateServiceResponse> answer = Change(request, new UpdateServiceResponse { Service = service });
+        var (warnings, notes) = RemarksOn(service.Spec, request.Spec);
+        Task<UpdateServiceResponse> answer =
+            Change(request, new UpdateServiceResponse { Service = service, Warnings = { warnings }, Notes = { notes } });
         service.Spec = request.Spec;
         OnService?.Invoke(service);
         return answer;
+    }
+
+    /// <summary>Applies the managers' own rules to the nodes, and to the services that the spec depends on.</summary>
+    private Cluster.Control.Releases.DeployRemarks RemarksOn(ServiceSpec? before, ServiceSpec after)
+    {
+        var spec = after.ToModel();
+        Cluster.Store.WorkingTransaction view = new(global::Cluster.Store.StoreSnapshot.Empty, default);
+        foreach (var node in Nodes.Where(static node => node.Description?.SharedVolumes.Count > 0)) view.Put(node.ToModel());
+        foreach (Service other in Services.Where(other => spec.DependsOn.Any(one => one.Service == other.Spec.Name))) view.Put(other.ToModel());
+        return global::Cluster.Control.Releases.DeployRemarks.Of(view, before?.ToModel(), spec, spec, seesAll: true);
     }
 
     public override Task<RollbackServiceResponse> RollbackService(RollbackServiceRequest request, ServerCallContext context)

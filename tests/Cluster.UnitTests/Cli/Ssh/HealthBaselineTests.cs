@@ -28,6 +28,7 @@ public sealed class HealthBaselineTests : IAsyncLifetime
         _managers.Add(_connection);
         await (await LoadAsync()).BeginAsync("w1", CancellationToken.None);
         _counts.Running = 1;
+        _daemon.Control.Tasks.Add(Records.Task(1, 1, TaskState.Running));
     }
 
     public async Task DisposeAsync()

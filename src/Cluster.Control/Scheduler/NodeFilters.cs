@@ -193,6 +193,7 @@ internal sealed class NodeFilters
         if (result == FilterResult.Resources) return $"insufficient resources {on}";
         if (result == FilterResult.Constraints) return $"scheduling constraints not satisfied {on}: {_constraints.Describe()}";
         if (result == FilterResult.Platform) return $"unsupported platform {on}";
+        if (result == FilterResult.Version && _container.NeedsFourthLevel()) return $"clusterd is too old for readiness, HTTP and TCP checks {on}";
         if (result == FilterResult.Version) return $"clusterd is too old for one-off tasks and secrets as variables {on}";
         if (result == FilterResult.Encryption) return $"no WireGuard for encrypted {(_isAllEncrypted ? "traffic" : "networks")} {on}";
         if (result == FilterResult.Controllers) return $"no cgroup controller for the resource limits {on}";

@@ -14,12 +14,18 @@ internal sealed partial class FakeControl
     /// <summary>Of what the next deployment makes.</summary>
     public RevisionStamp? StackRevision { get; set; }
 
+    /// <summary>The release that the next deployment begins.</summary>
+    public StackRelease? BegunRelease { get; set; }
+
+    /// <summary>What the reads of a stack return after a change, one each, before <see cref="Stacks"/> applies.</summary>
+    public Queue<Stack> StackReads { get; } = [];
+
     /// <summary>How often a removed stack is still found.</summary>
     public int StackLingers { get; set; }
 
     public override Task<DeployStackResponse> DeployStack(DeployStackRequest request, ServerCallContext context)
     {
-        Stack stack = new() { Id = "00000000000000000000000k1", Name = request.Spec.Name, Revision = StackRevision };
+        Stack stack = new() { Id = "00000000000000000000000k1", Name = request.Spec.Name, Revision = StackRevision, Release = BegunRelease };
         Stacks.Add(stack);
         DeployStackResponse response = new() { Stack = stack, Changes = { StackChanges } };
         response.Warnings.Add(request.Spec.Services.SelectMany(service => RemarksOn(before: null, service).Warnings));
@@ -32,6 +38,8 @@ internal sealed partial class FakeControl
 
     public override Task<GetStackResponse> GetStack(GetStackRequest request, ServerCallContext context)
     {
+        if (Changes.Count > 0 && StackReads.TryDequeue(out Stack? next))
+            return Task.FromResult(new GetStackResponse { Stack = new() { Stack = next } });
         Stack stack = Stacks.Find(s => s.Id == request.Stack || s.Name == request.Stack) ?? throw NotFound($"no such stack: {request.Stack}");
         if (stack.Removing && StackLingers-- == 0) Stacks.Remove(stack);
         return Task.FromResult(new GetStackResponse { Stack = new StackSummary { Stack = stack } });

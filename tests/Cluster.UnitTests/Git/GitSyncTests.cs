@@ -283,6 +283,69 @@ public sealed class GitSyncTests
         Assert.False(Web.Removing);
     }
 
+    [Fact]
+    public void A_newer_commit_supersedes_a_hanging_release()
+    {
+        BeginSecondRelease(Spec("web:2"));
+
+        Release(Third, Spec("web:3"));
+
+        Assert.Equal(("synced", "web:3"), (Sync.State, Web.Spec.Container.Image));
+        Assert.Equal(ReleaseState.Superseded, _scene.State.GetRevision(new(Stack.Id.Value, 2))!.Release!.State);
+    }
+
+    [Fact]
+    public void A_newer_commit_waits_for_a_running_migration()
+    {
+        BeginSecondRelease(WithMigration(Spec("web:2")));
+        _scene.AgentsObey();
+        Assert.False(Poll(Third));
+
+        _scene.Report(_scene.CurrentOf(_scene.State.FindServiceByName("app_migrate")!.Id).Single(), TaskState.Complete);
+        Assert.True(Poll(Third));
+    }
+
+    [Fact]
+    public void A_newer_commit_yields_to_a_migration_that_starts_during_its_build()
+    {
+        BeginSecondRelease(WithMigration(Spec("web:2")));
+        Assert.True(Poll(Third));
+        _scene.AgentsObey();
+
+        ClusterError error = _scene.Refuses(tx =>
+            GitSyncCommands.Deploy(tx, Spec("web:3"), Sync.Attempt!.Number, _scene.Ids)
+        );
+        Monitor();
+
+        Assert.Equal(ErrorReasons.NotYet, error.Reason);
+        Assert.Equal((Second, GitAttemptState.Deploying), (Sync.Attempt!.Commit, Sync.Attempt.State));
+    }
+
+    [Fact]
+    public void A_hanging_release_is_rolled_back_although_the_newer_commit_does_not_build()
+    {
+        Follow(Source with { DeployTimeout = TimeSpan.FromSeconds(30) });
+        BeginSecondRelease(Spec("web:2"));
+        Assert.True(Poll(Third));
+        Fail(mayBeTransient: false);
+        Monitor();
+        Assert.Equal("web:2", Web.Spec.Container.Image);
+        Assert.Equal(Stack, Stack.ToProto().ToModel());
+
+        _scene.Advance(TimeSpan.FromSeconds(30));
+        Monitor();
+
+        Assert.Equal(("commit cccc failed: broken", "web:1"), (Sync.Problem, Web.Spec.Container.Image));
+        Assert.Equal(ReleaseState.Failed, _scene.State.GetRevision(new(Stack.Id.Value, 2))!.Release!.State);
+    }
+
+    private static StackSpec WithMigration(StackSpec stack)
+    {
+        ServiceSpec web = stack.Services[0];
+        ServiceSpec job = web with { Name = "app_migrate", Mode = ServiceMode.ReplicatedJob, Update = new() };
+        return stack with { Services = [job, web with { DependsOn = [new(job.Name, DependencyCondition.Completed)] }] };
+    }
+
     private static StackSpec Spec(string image, byte key = 1) =>
         new()
         {
@@ -329,6 +392,13 @@ public sealed class GitSyncTests
         Assert.True(Poll(commit));
         Deploy(spec);
         Converge();
+    }
+
+    private void BeginSecondRelease(StackSpec spec)
+    {
+        Release(First, Spec("web:1"));
+        Assert.True(Poll(Second));
+        Deploy(spec);
     }
 
     private void Converge()

@@ -46,6 +46,7 @@ public sealed partial class SimulatedAgent
 
     private static int KindOf(TaskOperation operation) => operation switch
     {
+        TaskOperation.Check { Plan.Kind: "readiness" } => 4,
         TaskOperation.Check or TaskOperation.FindOpen => 1,
         TaskOperation.Drain => 2,
         TaskOperation.Refresh => 3,
@@ -158,8 +159,8 @@ public sealed partial class SimulatedAgent
                 return new OperationOutcome.Started(Machine.Start(taskId), Machine.IsOpen(taskId));
             case TaskOperation.FindOpen:
                 return new OperationOutcome.Checked(Machine.IsOpen(taskId) ? HealthResult.Healthy : new HealthResult(HealthResult.NotRun, ""));
-            case TaskOperation.Check:
-                return new OperationOutcome.Checked(Machine.CheckHealth(taskId));
+            case TaskOperation.Check check:
+                return new OperationOutcome.Checked(Machine.CheckHealth(taskId, isReadiness: check.Plan.Kind == "readiness"));
             case TaskOperation.Drain drain:
                 if (drain.Closing is not null) Machine.Close(taskId);
                 return new OperationOutcome.Draining(Machine.CountConnections(taskId), Machine.ListClients(taskId));

@@ -42,6 +42,9 @@ public sealed class SimulatedDispatcher
 
     public ulong Incarnation { get; set; } = 1;
 
+    /// <summary>What the next welcome states. Managers before level 4 state none.</summary>
+    public int FeatureLevel { get; set; }
+
     /// <summary>Makes the next delta wrong, as a bug or a lost message would.</summary>
     public bool CorruptsNextDelta { get; set; }
 
@@ -65,7 +68,8 @@ public sealed class SimulatedDispatcher
         (_held, _isChanged) = (null, false);
         Later(session, () =>
         {
-            _agent.Give(new AgentEvent.SessionOpened(session, new SessionWelcome($"s{session}", HeartbeatPeriod, Incarnation, [])));
+            _agent.Give(new AgentEvent.SessionOpened(
+                session, new SessionWelcome($"s{session}", HeartbeatPeriod, Incarnation, [], null, FeatureLevel)));
             SortedDictionary<AssignmentKey, AssignmentItem> wanted = Wanted();
             if (hello.Digest == UInt128.Zero) Tell(session, Bring([], isComplete: true));
             else if (hello.Digest == SentAssignments.DigestOf(wanted.Values)) Tell(session, Bring(DigestsOf(wanted)));

@@ -140,7 +140,7 @@ public sealed class SimulatedMachine
 
     public bool IsOpen(TaskId taskId) => Required(taskId).LooksUntilOpen-- <= 0;
 
-    public HealthResult CheckHealth(TaskId taskId)
+    public HealthResult CheckHealth(TaskId taskId, bool isReadiness = false)
     {
         if (!_containers.TryGetValue(taskId, out SimulatedContainer? container) || container.State != RuntimeTaskState.Running)
         {
@@ -148,7 +148,7 @@ public sealed class SimulatedMachine
         }
 
         container.Checks++;
-        return container.Condition;
+        return isReadiness ? container.Readiness ?? container.Condition : container.Condition;
     }
 
     /// <summary>A container that is gone needs nothing.</summary>

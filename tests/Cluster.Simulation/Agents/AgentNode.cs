@@ -47,6 +47,9 @@ internal sealed class AgentNode
             Hostname = $"host{number}",
             Os = "linux",
             Architecture = "amd64",
+
+            // Only readiness checks need it, and it would change the histories of the kept seeds.
+            FeatureLevel = world.Stacks is null ? 0 : world.FeatureLevel,
             Resources = new Resources(_random.Next(1, 9) * 1_000_000_000L, _random.Next(1, 17) * (1L << 30)),
 
             // Not drawn, as in ServiceDrafts.
@@ -119,6 +122,7 @@ internal sealed class AgentNode
             if (!_isEndedFromOutside) _world.MachineChecks.EndedByAgent(this, taskId);
         };
         _machine.Started += taskId => _world.MachineChecks.Started(this, taskId);
+        _machine.Started += taskId => _world.Stacks?.Programs.Started(this, taskId);
         _agent = new SimulatedAgent(
             new AgentCoreOptions { NodeId = id, ParallelStarts = _random.Next(1, 5) }, _machine, _world.Queue, new Random(_random.Next()))
         {
@@ -201,6 +205,7 @@ internal sealed class AgentNode
     public void EndContainer(TaskId taskId, int exitCode, bool outOfMemory)
     {
         _world.Trace.Line(Name, $"container of {Short.Of(taskId)} ends by itself with {exitCode}");
+        if (exitCode == 0) _world.Stacks?.Programs.Completed(_machine.Containers[taskId]);
         _isEndedFromOutside = true;
         _machine.End(taskId, new ContainerExit(exitCode, new DateTimeOffset(_world.Queue.Now.Ticks, TimeSpan.Zero), outOfMemory));
         _isEndedFromOutside = false;

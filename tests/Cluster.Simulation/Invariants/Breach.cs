@@ -69,6 +69,15 @@ internal enum Breach
     /// <summary>A stack was deployed or removed in part, or written although it was as its file has it.</summary>
     StackInPart,
 
+    /// <summary>A release has succeeded, although one of its targets did not run.</summary>
+    SucceededUnrun,
+
+    /// <summary>The verdict on a release has changed.</summary>
+    VerdictChanged,
+
+    /// <summary>A stack stays locked or stopped without a live operation or a reported failure.</summary>
+    StackLeftHeld,
+
     /// <summary>A node's disk has what is in a secret or config.</summary>
     SecretStored,
 

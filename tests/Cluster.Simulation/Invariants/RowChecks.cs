@@ -73,6 +73,7 @@ internal sealed class RowChecks(SimulationWorld world)
         _updates.Check(before, batch, state);
         _volumes.Check(batch, state);
         world.Data?.Check(batch, state);
+        world.Stacks?.Releases.Check(before, batch, state);
     }
 
     public void CheckAll(StoreSnapshot state)

@@ -58,8 +58,8 @@ internal sealed class UpdateChecks(SimulationWorld world)
             switch (change)
             {
                 case { Before: ServiceRecord was, After: ServiceRecord now } when was.Update?.State != now.Update?.State:
-                    world.Counts.Add($"update: {was.Update?.State.ToString() ?? "none"} to {now.Update!.State}");
-                    world.Trace.Line("update", $"v{batch.Version} {now.Spec.Name}: {now.Update.State}, {now.Update.Message}");
+                    world.Counts.Add($"update: {was.Update?.State.ToString() ?? "none"} to {now.Update?.State.ToString() ?? "none"}");
+                    world.Trace.Line("update", $"v{batch.Version} {now.Spec.Name}: {now.Update?.State.ToString() ?? "none"}, {now.Update?.Message}");
                     break;
                 case { Before: null, After: TaskRecord { DesiredState: TaskState.Ready } made }:
                     services.Add(made.ServiceId);

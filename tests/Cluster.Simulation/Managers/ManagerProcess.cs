@@ -83,6 +83,7 @@ internal sealed class ManagerProcess
         (StoreSnapshot state, ulong appliedIndex) = Raft.Open();
         Control.Start(state, appliedIndex);
         Problems?.Start();
+        _world.Stacks?.Attach(this);
         Raft.Start();
         PlanSessionTick();
         PlanMembersTick();

@@ -8,6 +8,7 @@ using Cluster.Simulation.Agents;
 using Cluster.Simulation.Faults;
 using Cluster.Simulation.Invariants;
 using Cluster.Simulation.Managers;
+using Cluster.Simulation.Stacks;
 using Cluster.Simulation.Volumes;
 using Cluster.Simulation.Workload;
 using Cluster.Store;
@@ -44,6 +45,9 @@ internal sealed class SimulationWorld
     /// <summary>In a million seeds from this one on, the leader keeps the list of problems.</summary>
     public const ulong FirstProblemSeed = 960_000_000_000;
 
+    /// <summary>A million seeds from this one on run the <see cref="StackScenario"/>.</summary>
+    public const ulong FirstStackSeed = 950_000_000_000;
+
     private static readonly ClusterTime Epoch = ClusterTime.FromUtc(new DateTimeOffset(2030, 1, 1, 0, 0, 0, TimeSpan.Zero));
     private static readonly TimeSpan CalmStep = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ShortestElection = TimeSpan.FromMilliseconds(500);
@@ -62,6 +66,7 @@ internal sealed class SimulationWorld
         Plan = SimulationPlan.Draw(Random);
         if (seed % 3 == 0) Plan = Plan with { PausePerSession = TimeSpan.FromMilliseconds(400) };
         if (changePlan is not null) Plan = changePlan(Plan);
+        if (HasStackScenario) Plan = StackScenario.Adapt(Plan);
         if (seed >= FirstVolumeSeed)
             (Plan, Data, Volumes) =
                 (Plan.ForVolumes(failsOverSoon: Random.OneIn(4)), new DataChecks(this), new VolumeFaults(this, new Random(Random.Next())));
@@ -82,6 +87,7 @@ internal sealed class SimulationWorld
         };
         MachineChecks = new MachineChecks(this);
         StackChecks = new StackChecks(this);
+        if (HasStackScenario) Stacks = new StackScenario(this, new Random(Random.Next()));
         _rows = new RowChecks(this);
         History = new CommittedHistory(this, _rows);
         Acknowledgements = new Acknowledgements(this);
@@ -102,7 +108,7 @@ internal sealed class SimulationWorld
 
     /// <summary>What its managers can read: in a part of all runs no more than the first release.</summary>
     public int FeatureLevel =>
-        Seed % 4 == 0 && Volumes is null && !HasReleases && !Scales && !HasMigrations && !HasProblemLoop
+        Seed % 4 == 0 && Volumes is null && !HasReleases && !Scales && !HasMigrations && !HasProblemLoop && !HasStackScenario
             ? FeatureLevels.First
             : FeatureLevels.Supported;
 
@@ -111,6 +117,8 @@ internal sealed class SimulationWorld
     public bool HasMigrations => Seed is >= FirstMigrationSeed and < FirstMigrationSeed + 1_000_000;
 
     public bool HasProblemLoop => Seed is >= FirstProblemSeed and < FirstProblemSeed + 1_000_000;
+
+    private bool HasStackScenario => Seed is >= FirstStackSeed and < FirstStackSeed + 1_000_000;
 
     private bool Scales => Seed is >= FirstScalingSeed and < FirstScalingSeed + 1_000_000;
 
@@ -151,6 +159,9 @@ internal sealed class SimulationWorld
 
     /// <summary>Null but for the seeds from <see cref="FirstScalingSeed"/> on.</summary>
     public SiteTraffic? Traffic { get; }
+
+    /// <summary>Null but for the seeds from <see cref="FirstStackSeed"/> on.</summary>
+    public StackScenario? Stacks { get; }
 
     public StackChecks StackChecks { get; }
 
@@ -200,18 +211,20 @@ internal sealed class SimulationWorld
     public void Run()
     {
         StartCluster();
-        Workload.Start();
+        if (Stacks is null) Workload.Start();
+        else Stacks.Start();
         _faults.Start();
         Volumes?.Start();
         VolumeOperator? volumeOperator = Volumes is null ? null : new(this, new Random(Random.Next()));
         volumeOperator?.Start();
         if (Volumes is not null) new RecoveryFaults(this, new Random(Random.Next())).Start();
         Traffic?.Start();
-        while (Queue.Elapsed < SimulationPlan.LeastTime || Workload.Operations < SimulationPlan.LeastOperations
+        while (Queue.Elapsed < SimulationPlan.LeastTime || HasWorkLeft()
             || _faults.Struck < SimulationPlan.LeastFaults)
             Advance(CalmStep);
         MakeCalm();
         TimeSpan calmSince = Queue.Elapsed;
+        AdvanceUntilRight(() => Stacks?.Finish(History.Head), SimulationPlan.MostCalm);
         AdvanceUntilRight(FindWrong, SimulationPlan.MostCalm);
         if (volumeOperator is not null)
         {
@@ -244,6 +257,8 @@ internal sealed class SimulationWorld
             Advance(CalmStep);
         }
     }
+
+    private bool HasWorkLeft() => Stacks is null ? Workload.Operations < SimulationPlan.LeastOperations : Queue.Elapsed < StackScenario.Duration;
 
     private string? FindWrong() => _convergence.Find() ?? Data?.Find(History.Head) ?? Traffic?.Find(History.Head)
         ?? Leader?.Process?.Problems?.FindWrong(History.Head);

@@ -56,8 +56,13 @@ internal sealed class StackUser(
         StackRelease? release = state.FindStackByName(name)?.Release;
         if (!_hasDeployedLast)
         {
-            _hasDeployedLast = true;
-            Deploy(programs.Draw(name));
+            // Git may lock the stack first, and then the deployment is repeated.
+            StackSpec spec = programs.Draw(name);
+            Issue(
+                "deploy the last version",
+                (tx, id) => new DeployOrder(spec, id).Apply(tx, world.Ids),
+                _ => _hasDeployedLast = true
+            );
             return $"{name} lacks a good version";
         }
 
@@ -245,7 +250,11 @@ internal sealed class StackUser(
         });
 
     /// <summary>The checks of rows accept the command as a deployment.</summary>
-    private void Issue<T>(string what, Func<WorkingTransaction, RequestId, Result<T>> command)
+    private void Issue<T>(
+        string what,
+        Func<WorkingTransaction, RequestId, Result<T>> command,
+        Action<UInt128>? succeeded = null
+    )
     {
         RequestId request = new(world.Ids.Next());
         world.Workload.Issue(
@@ -256,6 +265,9 @@ internal sealed class StackUser(
                 tx => WorkloadDriver.IdOf(command(tx, request), static _ => 1),
                 static (_, _) => true
             )
+            {
+                Succeeded = succeeded,
+            }
         );
     }
 

@@ -23,12 +23,17 @@ public static class StackSnapshotCodec
             KeepAs = model.KeepAs,
             Restoring = model.IsRestoring,
             Owner = model.Owner,
+            SetAsideAs = model.SetAsideAs,
         };
 
     public static DataRollback ToModel(this V1.DataRollback proto)
     {
         StackSnapshot target = proto.Target?.ToModel() ?? throw new CodecException("target", "missing");
-        return new DataRollback(target, proto.KeepAs, proto.Owner) { IsRestoring = proto.Restoring };
+        return new DataRollback(target, proto.KeepAs, proto.Owner)
+        {
+            IsRestoring = proto.Restoring,
+            SetAsideAs = proto.SetAsideAs,
+        };
     }
 
     public static V1.SnapshotVolume ToProto(SnapshotVolume model) =>

@@ -76,6 +76,7 @@ internal sealed class DataRollbackClient(CliContext context, DaemonConnection da
     public async Task AbortAsync(CancellationToken ct)
     {
         DataRollback? undone = (await SendAsync(DataRollbackStep.RunAbort, revision: 0, ct)).Stack.DataRollback;
+        await NoteSetAsideAsync(undone);
         StackRecord ended = await WaitAsync("--abandon starts the stack with its volumes as they are", ct);
         if (ended is { Release.RestoresData: true } && ended.Revision.Number != stack.Revision.Number)
         {
@@ -102,7 +103,7 @@ internal sealed class DataRollbackClient(CliContext context, DaemonConnection da
         Stack held = (await SendAsync(DataRollbackStep.TakeOver, revision: 0, ct)).Stack;
         await SendAsync(DataRollbackStep.Abandon, revision: 0, ct);
         await context.Output.WriteLineAsync($"stack {stack.Name} stays at revision {held.Revision.Number}");
-        if (held.DataRollback.Restoring)
+        if (held.DataRollback.Restoring || stack.DataRollback?.ToModel().MayHaveReplaced == true)
         {
             await daemon.WarnAsync(
                 $"its volumes may be rolled back in part; its own data is in snapshot {held.DataRollback.KeepAs}"
@@ -143,7 +144,7 @@ internal sealed class DataRollbackClient(CliContext context, DaemonConnection da
         // A rollback that the leader is running only needs waiting for.
         if (stack is not { Lock.Operation: StackOperation.DataRollback, OperationFailure: "" })
         {
-            await SendAsync(DataRollbackStep.Run, revision, ct);
+            await NoteSetAsideAsync((await SendAsync(DataRollbackStep.Run, revision, ct)).Stack.DataRollback);
         }
 
         if (!IsQuiet)
@@ -153,6 +154,13 @@ internal sealed class DataRollbackClient(CliContext context, DaemonConnection da
             );
         }
     }
+
+    private Task NoteSetAsideAsync(DataRollback? rollback) =>
+        rollback is { SetAsideAs: { Length: > 0 } name }
+            ? daemon.WarnAsync(
+                $"the cluster's state was restored, so what the volumes hold now is kept in snapshot {name}"
+            )
+            : Task.CompletedTask;
 
     /// <summary>Returns the stack when it is no longer stopped.</summary>
     private async Task<StackRecord> WaitAsync(string wayOut, CancellationToken ct)

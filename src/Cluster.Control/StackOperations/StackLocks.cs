@@ -105,7 +105,7 @@ public static class StackLocks
                 }
             );
         }
-        else if (stack.DataRollback.IsRestoring)
+        else if (stack.DataRollback.MayHaveReplaced)
         {
             transaction.Put(stack);
         }

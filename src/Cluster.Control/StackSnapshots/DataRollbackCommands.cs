@@ -76,7 +76,7 @@ public sealed class DataRollbackCommands(WorkingTransaction transaction, StackRe
         }
 
         // The client may be undoing the rollback, so the leader must not finish it when that client is lost.
-        bool isOpen = rollback.IsRestoring && transaction.Cluster is { FeatureLevel: >= FeatureLevels.Fourth };
+        bool isOpen = rollback.MayHaveReplaced && transaction.Cluster is { FeatureLevel: >= FeatureLevels.Fourth };
         string failure = isOpen ? "a client has taken over its rollback with data, and has not finished" : "";
         transaction.Put(
             stack with

@@ -1,6 +1,7 @@
 using Cluster.Control.Api;
 using Cluster.Control.Releases;
 using Cluster.Control.StackOperations;
+using Cluster.Model.StackSnapshots;
 
 namespace Cluster.Control.StackSnapshots;
 
@@ -51,7 +52,7 @@ public static class DataRollbackSteps
         RequestId request,
         IIdSource ids
     ) =>
-        stack.DataRollback is { IsRestoring: true }
+        stack.DataRollback is { MayHaveReplaced: true }
             ? Assign(transaction, stack, StackOperation.AbortDataRollback, request)
             : new DataRollbackCommands(transaction, stack, stack.DataRollback?.Owner ?? "", ids).Abort();
 
@@ -115,7 +116,15 @@ public static class DataRollbackSteps
         RequestId request
     )
     {
-        StackRecord owned = stack with { DataRollback = stack.DataRollback! with { Owner = request.ToString() } };
+        DataRollback rollback = stack.DataRollback!;
+        if (rollback.Owner.Length == 0)
+        {
+            // The work begins again with saving.
+            string dated = VolumeSnapshotNames.Dated("after-restore", transaction.Now.ToUtc());
+            rollback = rollback with { SetAsideAs = $"{dated}-{transaction.NextVersion}", IsRestoring = false };
+        }
+
+        StackRecord owned = stack with { DataRollback = rollback with { Owner = request.ToString() } };
         return new(StackLocks.Take(transaction, owned, new(operation, transaction.Actor, request)), []);
     }
 }

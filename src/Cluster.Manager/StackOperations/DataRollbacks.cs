@@ -155,13 +155,18 @@ internal sealed class DataRollbacks(ManagerEventLoop control, NodeVolumeCalls no
             throw Replies.Unmet($"snapshot {rollback.Target.Name} of {volume} was removed");
         }
 
-        if (volume.Find(rollback.KeepAs) is null)
+        // These snapshots will be all that is left of the current data.
+        foreach (
+            string snapshot in new[] { rollback.SetAsideAs, rollback.KeepAs }.Where(static name => name.Length > 0)
+        )
         {
-            await nodes.TakeAsync(volume, rollback.KeepAs, ct);
-        }
+            if (volume.Find(snapshot) is null)
+            {
+                await nodes.TakeAsync(volume, snapshot, ct);
+            }
 
-        // This snapshot will be all that is left of the current data.
-        await nodes.RequireSoundAsync(volume, rollback.KeepAs, ct);
+            await nodes.RequireSoundAsync(volume, snapshot, ct);
+        }
     }
 
     /// <summary>Asks the quorum, because a leader that was suspended must not touch a stack that another has started since.</summary>

@@ -9,6 +9,15 @@ public sealed record DataRollback(StackSnapshot Target, string KeepAs, string Ow
     /// <summary>Whether the <see cref="KeepAs"/> snapshots are complete, so that volumes may have been replaced.</summary>
     public bool IsRestoring { get; init; }
 
+    /// <summary>
+    /// A restored state may have a rollback that had ended, so the volumes may have writes that <see cref="KeepAs"/>
+    /// lacks. Snapshots of this name keep them. Otherwise empty. Stored since <see cref="FeatureLevels.Fourth"/>.
+    /// </summary>
+    public string SetAsideAs { get; init; } = "";
+
+    /// <summary>Whether the volumes may no longer have the data of the stack's current revision.</summary>
+    public bool MayHaveReplaced => IsRestoring || Owner.Length == 0 || SetAsideAs.Length > 0;
+
     /// <summary>Says why nothing of the stack runs, and how to end that.</summary>
     public static string Describe(string stack) =>
         $"stack {stack} is stopped until its rollback with data has ended: "

@@ -204,6 +204,43 @@ public sealed class StackLocksTests
         Assert.NotNull(Assert.Single(Control.State.Volumes).Move);
     }
 
+    [Theory]
+    [InlineData(RollbackWork.Restore, "db:1")]
+    [InlineData(RollbackWork.Undo, "db:2")]
+    public void After_a_restore_the_volumes_are_saved_again_before_they_are_replaced(RollbackWork work, string image)
+    {
+        Begin();
+        Control.Do<bool>(static tx =>
+        {
+            StackLocks.SuspendAfterRestore(tx);
+            return true;
+        });
+        Control.Do(tx =>
+            work == RollbackWork.Undo
+                ? DataRollbackSteps.Abort(tx, Stack, _scene.NextRequest(), Control.Ids)
+                : RunRollback(tx)
+        );
+        Assert.StartsWith("after-restore-", Stack.DataRollback!.SetAsideAs, StringComparison.Ordinal);
+
+        // The data may be that of either revision, so a failure must not start the stack.
+        Control.Do(tx => StackLocks.Fail(tx, Stack, "the disk is full"));
+        Complete(RollbackWork.Save);
+        Complete(work);
+        AssertRuns(image);
+    }
+
+    [Fact]
+    public void The_leader_does_not_finish_what_a_client_may_be_undoing()
+    {
+        Begin();
+        Complete(RollbackWork.Save);
+        Control.Do(tx => new DataRollbackCommands(tx, Stack, "client", Control.Ids).TakeOver());
+        _scene.Run();
+
+        Assert.False(StackLocks.MayBeAbandoned(Control.State, Stack));
+        Assert.Equal(ProblemSeverity.Critical, _scene.Problems.Single(ProblemKinds.DeployFailed).Severity);
+    }
+
     private DeployOrder Order(int version) => _scene.Order(Entry($"db:{version}", "volumes: ['data:/data']"));
 
     private StackRecord Lock(RequestId request) => Control.Do(tx => StackLocks.TakeForSnapshot(tx, Stack.Id, request));

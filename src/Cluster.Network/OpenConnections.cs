@@ -19,8 +19,9 @@ internal static class OpenConnections
     /// <summary>Lists the connections in the calling thread's namespace.</summary>
     public static List<SocketRow> List() => List(SocketTable.Tcp([SocketState.Listening, .. Open]), AcceptQueues.HaveOverflowed);
 
-    /// <summary>Whether a program listens on one of these ports.</summary>
-    public static bool IsOneOpen(IReadOnlySet<int> ports) => SocketTable.Tcp(SocketState.Listening).Any(socket => ports.Contains(socket.Port));
+    /// <summary>Whether a program listens on one of these ports, and not only on loopback.</summary>
+    public static bool IsOneOpen(IReadOnlySet<int> ports) =>
+        SocketTable.Tcp(SocketState.Listening).Any(socket => ports.Contains(socket.Port) && !IPAddress.IsLoopback(socket.Address));
 
     /// <summary>Whether a peer still waits for data from a program that has closed its socket or exited.</summary>
     public static bool HaveUnsent() =>

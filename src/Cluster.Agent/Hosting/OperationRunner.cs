@@ -112,6 +112,8 @@ internal sealed partial class OperationRunner(AgentHostOptions options, Func<Age
                     await (wait.OneOffStop is { } orphaned ? OneOffs.WaitAsync(taskId, orphaned, ct) : options.Runtime.WaitAsync(taskId, ct));
                 await options.Networks.FlushAsync(taskId, ct); // before anybody hears of the end: the ways to the task are closed then
                 return new OperationOutcome.Exited(exit);
+            case TaskOperation.Check { Ports: { } ports } when !await options.Networks.IsOpenAsync(taskId, ports, ct):
+                return new OperationOutcome.Checked(new(HealthResult.NotRun, "it listens on no published or routed port, or only on loopback"));
             case TaskOperation.Check { Plan: { Target: { } target } probe }:
                 return new OperationOutcome.Checked(await new NetworkCheckRunner(options, taskId, probe).RunAsync(target, ct));
             case TaskOperation.Check check:

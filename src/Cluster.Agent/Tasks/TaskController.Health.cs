@@ -67,7 +67,9 @@ internal sealed partial class TaskController
             {
                 health.DueAt = null;
                 health.Begin(++_lastOperationId, now);
-                TaskOperation check = health.Plan.IsOfPorts ? new TaskOperation.FindOpen(PortsOf(task)) : new TaskOperation.Check(health.Plan);
+                TaskOperation check = health.Plan.IsOfPorts
+                    ? new TaskOperation.FindOpen(PortsOf(task))
+                    : new TaskOperation.Check(health.Plan) { Ports = health == task.Readiness ? PortsOf(task) : null };
                 step.Do(new AgentEffect.StartOperation(taskId, health.CheckId, check));
             }
 

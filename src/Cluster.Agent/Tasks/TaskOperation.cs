@@ -34,7 +34,11 @@ public abstract record TaskOperation
     }
 
     /// <summary>Runs one health or readiness check. Succeeds with <see cref="OperationOutcome.Checked"/>.</summary>
-    public sealed record Check(HealthCheckConfig Plan) : TaskOperation;
+    public sealed record Check(HealthCheckConfig Plan) : TaskOperation
+    {
+        /// <summary>For a readiness check, which also needs <see cref="FindOpen"/> to succeed: the task's host ports.</summary>
+        public ValueList<HostPort>? Ports { get; init; }
+    }
 
     /// <summary>
     /// Checks once whether a container without a health check is listening. Succeeds with

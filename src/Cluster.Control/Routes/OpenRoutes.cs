@@ -12,12 +12,7 @@ public static class OpenRoutes
     public static Result<T> Keep<T>(WorkingTransaction transaction, Func<Result<T>> command)
     {
         RouteTable before = RouteCommands.TableOf(transaction);
-        ServiceRecord[] traefiks =
-        [
-            .. transaction.Services.Where(static service =>
-                !service.Removing && TraefikService.IsTraefik(service.Spec)
-            ),
-        ];
+        ServiceId[] traefiks = [.. transaction.Services.Where(IsStoppedTraefik).Select(static service => service.Id)];
         Savepoint start = transaction.Mark();
         Result<T> result = command();
         if (
@@ -70,13 +65,16 @@ public static class OpenRoutes
     private static bool Outranks(RouteSpec closed, RouteSpec open) =>
         closed is { Condition: "", Path: "" or "/" } && closed.Priority > open.Priority && closed.Overlaps(open);
 
+    private static bool IsStoppedTraefik(ServiceRecord service) =>
+        service is { Removing: false, Spec: { Replicas: 0, Ports.IsEmpty: true } }
+        && service.Spec.Labels.Get(TraefikService.PortsLabel) is not null;
+
     /// <summary>A Traefik is stopped before the cluster reads its labels, so its sites are not in the table yet.</summary>
-    private static ClusterError? FindLostSite(StoreView view, ServiceRecord[] traefiks)
+    private static ClusterError? FindLostSite(StoreView view, ServiceId[] stoppedBefore)
     {
         RouteSettings settings = RouteCommands.SettingsOf(view);
-        ServiceRecord? stopped = traefiks.FirstOrDefault(traefik =>
-            view.GetService(traefik.Id) is { Removing: false, Spec: { Replicas: 0, Ports.IsEmpty: true } now }
-            && now != traefik.Spec
+        ServiceRecord? stopped = view.Services.FirstOrDefault(service =>
+            IsStoppedTraefik(service) && !stoppedBefore.Contains(service.Id)
         );
         if (stopped is null || settings.ReadsTraefikLabels)
         {

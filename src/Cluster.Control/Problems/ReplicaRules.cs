@@ -31,7 +31,14 @@ internal static class ReplicaRules
         }
 
         ProblemRecord? known = situation.Known(ProblemKinds.MissingReplicas, service.Id);
-        string[] lostNodes = [.. situation.Suspect(facts.LostNodes, known)];
+
+        // A lost node does not explain tasks that run elsewhere and fail a check.
+        bool areUnready =
+            facts.Missing.Count > 0
+            && facts.Missing.All(static slot =>
+                slot is { Current.Status.State: TaskState.Running, Fault.Cause: FaultCause.Program }
+            );
+        string[] lostNodes = areUnready ? [] : [.. situation.Suspect(facts.LostNodes, known)];
         NodeRecord[] awaited = [.. FindAwaitedNodes(situation, facts)];
         Shortage? shortage = FindShortage(situation, facts);
         bool isOutage = service.Job is null && health is { State: HealthState.Down, HasStarted: true };

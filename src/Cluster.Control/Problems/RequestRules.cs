@@ -13,8 +13,8 @@ internal static class RequestRules
     /// <summary>The shares of failed requests at which a problem begins and ends, and is critical and no longer.</summary>
     private const double RaiseShare = 0.05;
     private const double HoldShare = 0.02;
-    private const double CriticalShare = 0.5;
-    private const double HoldCriticalShare = 0.3;
+    private const double CriticalShare = 0.2;
+    private const double HoldCriticalShare = 0.1;
 
     /// <summary>Requests must have been failing, or watched without a failure, for this long.</summary>
     private static readonly TimeSpan Sustained = TimeSpan.FromSeconds(30);

@@ -65,11 +65,22 @@ public static class ReleaseJudge
         ReleaseTargets
             .ServicesInFile(view, stack)
             .Where(static service => service.Spec.Schedule is null)
-            .Select(view.HealthOf)
-            .Where(static health => !health.IsUp)
-            .Select(static health => Shorten($"service {health.Service.Spec.Name} is {health.Describe()}"))
+            .Select(service => WarningOf(view.HealthOf(service)))
+            .OfType<string>()
+            .Select(Shorten)
             .Take(MaxWarnings)
             .ToValueList();
+
+    private static string? WarningOf(ServiceHealth health)
+    {
+        string subject = $"service {health.Service.Spec.Name}";
+        if (!health.IsUp)
+        {
+            return $"{subject} is {health.Describe()}";
+        }
+
+        return FirstResponseCheck.FailureOf(health.Service) is { } failure ? $"{subject} runs, but {failure}" : null;
+    }
 
     private static ReleaseVerdict JudgeReached(List<Rollout> rollouts, ClusterTime since, ClusterTime now)
     {

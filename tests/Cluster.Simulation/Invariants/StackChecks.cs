@@ -96,9 +96,10 @@ internal sealed class StackChecks(SimulationWorld world)
         // After a failed release, the same spec is a new release.
         if (before.FindStackByName(spec.Name)?.Release?.State == ReleaseState.Failed) return;
 
-        // So it is after a superseded one, whose verdict is final too. That release must leave the members alone.
-        bool wasSuperseded = before.FindStackByName(spec.Name)?.Release?.State == ReleaseState.Superseded;
-        if (wasSuperseded && batch.Changes.All(static change => change.Row is StackRecord or Revision or RequestRecord)) return;
+        // So it is after a superseded one, whose verdict is final too, and during an update. That release must leave the members alone.
+        bool isRetry = before.FindStackByName(spec.Name)?.Release?.State == ReleaseState.Superseded
+            || spec.Services.Any(service => before.FindServiceByName(service.Name) is { Update.IsUnfinished: true });
+        if (isRetry && batch.Changes.All(static change => change.Row is StackRecord or Revision or RequestRecord)) return;
 
         // Deploying it again is how people let updates go on that have paused.
         if (spec.Services.Any(service => before.FindServiceByName(service.Name) is { Update.IsPaused: true })) return;

@@ -53,8 +53,8 @@ public sealed class StackScenarioTests(ITestOutputHelper output)
                 Enumerable.Range(done, SeedsAtOnce).Select(static i => SimulationWorld.FirstStackSeed + (ulong)i)
             );
             output.WriteLine($"{batch.Counts}");
-            Assert.True(
-                !batch.Failures.Any(),
+            Assert.False(
+                batch.Failures.Any(),
                 string.Join('\n', batch.Failures.Select(static run => $"{run.Message}\n  replay: {run.Replay}"))
             );
             missing.RemoveAll(what => batch.Counts[what] > 0);

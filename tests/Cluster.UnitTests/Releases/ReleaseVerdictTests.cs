@@ -222,4 +222,15 @@ public sealed class ReleaseVerdictTests
     }
 
     private double AgeOf(TaskRecord task) => (_scene.Control.Now - task.Status.Since).TotalSeconds;
+
+    [Fact]
+    public void An_unchanged_file_answers_for_an_update_in_progress()
+    {
+        _scene.Deploy(Entry("web:1"));
+        _scene.Update(FileOf(Entry("web:2", Nowhere)).Services[0]);
+
+        Assert.Empty(_scene.Apply(_scene.Order(Entry("web:2", Nowhere))).Changes);
+        _scene.Run(700);
+        Assert.Equal("Succeeded Failed", _scene.History);
+    }
 }

@@ -133,7 +133,7 @@ internal sealed class DataRollbacks(ManagerEventLoop control, NodeVolumeCalls no
         foreach (StackVolume volume in (await LocateAsync(view, stack, ct)).All)
         {
             await ConfirmAsync(locked, ct);
-            await control.WhileLockedAsync(locked, token => WorkAsync(volume, stack.DataRollback!, work, token), ct);
+            await control.WhileLockedAsync(locked, token => WorkAsync(volume, stack, work, token), ct);
         }
 
         (
@@ -141,8 +141,9 @@ internal sealed class DataRollbacks(ManagerEventLoop control, NodeVolumeCalls no
         ).OrThrow();
     }
 
-    private async Task WorkAsync(StackVolume volume, DataRollback rollback, RollbackWork work, CancellationToken ct)
+    private async Task WorkAsync(StackVolume volume, StackRecord stack, RollbackWork work, CancellationToken ct)
     {
+        DataRollback rollback = stack.DataRollback!;
         if (work != RollbackWork.Save)
         {
             await nodes.RestoreAsync(volume, work == RollbackWork.Undo ? rollback.KeepAs : rollback.Target.Name, ct);
@@ -150,7 +151,7 @@ internal sealed class DataRollbacks(ManagerEventLoop control, NodeVolumeCalls no
         }
 
         // Until the first volume is replaced, a failure lets the stack start again as it was.
-        if (volume.Find(rollback.Target.Name) is null)
+        if (stack.Lock!.Operation != StackOperation.AbortDataRollback && volume.Find(rollback.Target.Name) is null)
         {
             throw Replies.Unmet($"snapshot {rollback.Target.Name} of {volume} was removed");
         }

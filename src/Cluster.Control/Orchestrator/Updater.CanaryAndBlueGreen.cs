@@ -85,7 +85,10 @@ internal sealed partial class Updater
         if (update.Failures > policy.MaxFailureRatio * _slots.Slots.Count && (update.IsGoingOn || trial.Share > 0))
             return Fail(transaction, service, goesBack: true, update.Detail, context);
         if (_slots.Slots.All(static slot => slot.Old is null)) return Put(service, EndOfTrial(update), context);
-        if (Balance(trial) is var balanced && balanced != trial) return Put(service, balanced, context);
+        UpdateTrial balanced = Balance(trial);
+        if (balanced.Share < trial.Share && FindOverdue(transaction, service, context) is { } overdue)
+            return Fail(transaction, service, goesBack: true, $"the new tasks did not stay ready: {overdue.Status.Error}", context);
+        if (balanced != trial) return Put(service, balanced, context);
         if (update.IsPaused) return true;
         if (trial.IsReached && context.Now >= EndOfPause(service, trial))
         {
@@ -103,6 +106,13 @@ internal sealed partial class Updater
         if (trial.IsReached) LookAgain(service.Id, EndOfPause(service, trial));
         return StartNew(transaction, service, trial, policy, context);
     }
+
+    /// <summary>Tasks that are ready only without traffic would be switched to and from forever, so their deadline is not renewed.</summary>
+    private TaskRecord? FindOverdue(StoreView view, ServiceRecord service, ReconcileContext context) =>
+        _slots.Slots
+            .Where(slot => Runs(slot.New))
+            .FirstOrDefault(slot => context.Now - slot.New!.Meta.CreatedAt >= UpdateFailureRules.TimeoutFor(view, slot, service, context.Options))
+            .New;
 
     /// <summary>Holds the next step for a new task that is no longer ready.</summary>
     private bool? AwaitReadiness(WorkingTransaction transaction, ServiceRecord service, UpdateSlot slot, ReconcileContext context)
@@ -146,7 +156,7 @@ internal sealed partial class Updater
         int running = _slots.Slots.Count(slot => Runs(slot.New) && slot.New!.IsReady);
         int[] old = [.. _slots.Slots.Where(slot => Runs(slot.Old)).Select(static slot => slot.Number)];
 
-        // All new tasks are lost with their nodes. The old ones serve until there are others.
+        // All new tasks are unready, or lost with their nodes. The old ones serve until there are others.
         if (trial.Share == 100 && running == 0 && old.Length > 0) return trial with { Share = 0, ReachedAt = default };
         int resting = trial.Share is 0 or 100 ? 0 : DeploymentStrategyRules.CountResting(trial.Share, running, old.Length);
         return trial with { RestingSlots = resting == 0 ? 0 : old[resting - 1] };

@@ -79,6 +79,27 @@ public sealed class UnreadyTaskTests
     }
 
     [Fact]
+    public void Blue_green_tasks_that_are_ready_only_without_traffic_are_rolled_back()
+    {
+        const string Keys = "deploy: {update_config: {x-cluster-strategy: blue-green}}, " + ReadinessCheck;
+        UpgradeLastNode();
+        _scene.Deploy(Entry("web:1", Keys));
+        _scene.Deploy(Entry("web:2", Keys));
+        int switches = 0;
+        for (; switches < 30 && _scene.Service("web").Update!.Trial is { Share: 100 }; switches++)
+        {
+            TaskRecord next = Tasks.Single(task => _scene.ImageOf(task) == "web:2");
+            Control.Report(next, TaskCause.NotReady);
+            Assert.Equal(1, Serving);
+            Control.Report(next, TaskCause.Healthy);
+            _scene.Run(60);
+        }
+
+        Assert.InRange(switches, 2, 12);
+        Assert.Equal(("Succeeded Failed", "web:1"), (_scene.History, _scene.ImageOf(Assert.Single(Tasks))));
+    }
+
+    [Fact]
     public void A_first_release_fails_if_a_task_never_becomes_ready()
     {
         UpgradeLastNode();

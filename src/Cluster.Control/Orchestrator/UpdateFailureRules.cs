@@ -1,3 +1,4 @@
+using Cluster.Model.Health;
 using Cluster.Model.Naming;
 using Cluster.Model.Parsing;
 using TaskStatus = Cluster.Model.Objects.TaskStatus;
@@ -44,6 +45,7 @@ internal static class UpdateFailureRules
                 && (isOnTrial || service.Spec.Restart.Condition == RestartCondition.Any));
         TimeSpan ran = task.Status.State == TaskState.Running ? transaction.Now - task.Status.Since : TimeSpan.Zero;
         if (!isFailure || (!isOnTrial && ran > PolicyOf(service).Monitor)) return;
+        if (!isOnTrial && end.State == TaskState.Complete && SlotHealth.IsPeriodicRun(service.Spec, ran, TimeSpan.Zero)) return;
         string message =
             $"task {TaskName.Short(service.Spec.Name, task.Slot, task.SlotNode)} {Describe(task.Status.State, end.State, ran)}"
                 + (end.Error.Length > 0 ? $": {end.Error}" : "");

@@ -81,6 +81,13 @@ internal static class ReleaseTargets
         return spec is null || isStopped ? null : view.RolloutOf(service, new(target.Revision) { Spec = spec });
     }
 
+    /// <summary>Whether the service is a target of a release that has no verdict yet, or still fails after its release has failed.</summary>
+    public static bool IsAwaited(StoreView view, ServiceRecord service) =>
+        StackMembers.StackOf(service) is { } stack
+        && view.FindStackByName(stack)?.Release is { State: ReleaseState.Deploying or ReleaseState.Failed } release
+        && release.Targets.Any(target => target.ServiceId == service.Id)
+        && (release.State == ReleaseState.Deploying || WasBroken(view, service));
+
     /// <summary>Whether a target has reached its goal only because it has scaled to zero or lost its nodes.</summary>
     public static bool HasIdle(StoreView view, StackRelease release) =>
         release.Targets.Any(target =>

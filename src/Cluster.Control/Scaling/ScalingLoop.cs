@@ -1,3 +1,4 @@
+using Cluster.Control.Releases;
 using Cluster.Model.Scaling;
 
 namespace Cluster.Control.Scaling;
@@ -63,7 +64,7 @@ internal sealed class ScalingLoop : IControlLoop
         Demand demand = Demand.Of(view, service, load.Of(service.Id), now);
         DemandHistory? history = _scaled.GetValueOrDefault(service.Id)?.History;
         if (history is null) (history = new()).Restart(now);
-        ScalingDecision decision = ScalingRules.Decide(service, clock.Entry, demand, history, now);
+        ScalingDecision decision = KeepForRelease(view, service, ScalingRules.Decide(service, clock.Entry, demand, history, now));
         List<string> figures = [.. demand.Figures.Select(static figure => figure.Text)];
         if (load.Of(service.Id)?.InProgress(now) is > 0 and var open)
             figures.Add($"open requests and connections: {open}");
@@ -104,7 +105,7 @@ internal sealed class ScalingLoop : IControlLoop
             if (decision.Replicas > count)
                 scaled.History.Peak = decision.Replicas == scaled.Clock.Entry?.Replicas
                     ? decision.Replicas : demand.Tasks;
-            next = Step(transaction, service, decision);
+            next = Step(transaction, service, KeepForRelease(transaction, service, decision));
         }
         else if (scaled.Clock is { Entry: { } entry, Since: var since }
             && service.Scaling.Scheduled != (since, entry.Replicas) && !MustWait(service, entry))
@@ -116,6 +117,12 @@ internal sealed class ScalingLoop : IControlLoop
         scaled.Replicas = next.Spec.Replicas;
         if (!ReferenceEquals(next, service)) context.Put(service, next);
     }
+
+    /// <summary>A service without tasks lacks nothing, so its release would succeed even if it has never run.</summary>
+    private static ScalingDecision KeepForRelease(StoreView view, ServiceRecord service, ScalingDecision decision) =>
+        decision.Replicas == 0 && service.Spec.Replicas > 0 && ReleaseTargets.IsAwaited(view, service)
+            ? new(1, "the last task stays until the stack's release has shown that it works")
+            : decision;
 
     /// <summary>A trial that loses its tasks would end, and the unproved version would get all traffic.</summary>
     private static bool MustWait(ServiceRecord service, ScheduledReplicas entry) =>

@@ -17,7 +17,11 @@ public sealed record ClusterNodes(Func<NodeId, NodeRecord?> Find, IEnumerable<No
     public bool IsUp(NodeId id) => Find(id) is { } node ? node.Status.State != NodeState.Down : MayLackNew;
 
     /// <summary>Returns the active nodes on which a global service belongs, including those that cannot start tasks.</summary>
-    public IEnumerable<NodeRecord> EligibleFor(ServiceSpec service)
+    public IEnumerable<NodeRecord> EligibleFor(ServiceSpec service) =>
+        Matching(service).Where(static node => node.Status.State == NodeState.Ready);
+
+    /// <summary>Like <see cref="EligibleFor"/>, but also those that are down or have not reported yet.</summary>
+    public IEnumerable<NodeRecord> Matching(ServiceSpec service)
     {
         ConstraintExpression?[] constraints =
         [
@@ -25,9 +29,7 @@ public sealed record ClusterNodes(Func<NodeId, NodeRecord?> Find, IEnumerable<No
                 ConstraintExpression.TryParse(text, out ConstraintExpression? parsed) ? parsed : null
             ),
         ];
-        return All.Where(static node =>
-                node is { Status.State: NodeState.Ready, Spec.Availability: NodeAvailability.Active }
-            )
+        return All.Where(static node => node.Spec.Availability == NodeAvailability.Active)
             .Where(node => service.Placement.Platforms.Suit(node.Description))
             .Where(node => constraints.All(constraint => constraint?.Matches(node) == true));
     }

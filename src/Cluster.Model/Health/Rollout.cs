@@ -25,6 +25,7 @@ public sealed class Rollout
             HashSet<NodeId> awaited = [.. byObstacle[false].Select(static node => node.Id)];
             Slots = [.. health.Slots.Where(slot => awaited.Contains(slot.Newest.SlotNode))];
             Wanted = awaited.Count;
+            MissedNodes = Wanted == 0 && !health.Slots.Any(IsDone) ? [.. nodes.Matching(Service.Spec)] : [];
             LeftOut =
             [
                 .. byObstacle[true]
@@ -54,6 +55,9 @@ public sealed class Rollout
 
     /// <summary>The nodes that lack the task of a global service only because they cannot start tasks.</summary>
     public IReadOnlyList<NodeRecord> LeftOut { get; } = [];
+
+    /// <summary>The nodes of a global service that runs nowhere because none of them is available.</summary>
+    public IReadOnlyList<NodeRecord> MissedNodes { get; } = [];
 
     public bool HasFailed => Stage >= RolloutStage.DependencyFailed;
 

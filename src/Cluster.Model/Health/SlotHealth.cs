@@ -62,6 +62,21 @@ public readonly record struct SlotHealth(TaskRecord Newest, TaskRecord? Before, 
         }
     }
 
+    /// <summary>The newest task that has ended by itself.</summary>
+    private TaskRecord? LastExited { get; init; }
+
+    /// <summary>Whether a program that has exited with 0 has done its work, although the service restarts it.</summary>
+    /// <param name="cycle">See <see cref="Cycle"/>.</param>
+    public static bool IsPeriodicRun(ServiceSpec service, TimeSpan runTime, TimeSpan cycle)
+    {
+        // A server that puts itself in the background exits with 0 too, but at once.
+        bool isWorker = service.Ports.IsEmpty && service.Routes.IsEmpty;
+        bool hasWorked = runTime >= ServiceHealth.StableFor && service.Restart.Delay > DefaultRestartDelay;
+        return isWorker
+            ? hasWorked || service.Restart.Delay >= ShortestCycle || cycle >= ShortestCycle
+            : runTime >= ShortestCycle;
+    }
+
     /// <summary>Returns the slots in order. Those that were scaled away or of an earlier run are left out.</summary>
     /// <param name="service">The service.</param>
     /// <param name="tasks">All its tasks, ordered by slot.</param>
@@ -82,7 +97,7 @@ public readonly record struct SlotHealth(TaskRecord Newest, TaskRecord? Before, 
                 yield return full.Finish(service, nodes);
             }
 
-            SlotHealth added = slot?.Add(task) ?? new(task, null, null, null);
+            SlotHealth added = (slot?.Add(task) ?? new(task, null, null, null)).NoteExit(task);
             bool isBetter = added.Running is null || IsNewer(task, added.Running);
             slot = isBetter && Serves(task, nodes) ? added with { Running = task } : added;
         }
@@ -106,6 +121,9 @@ public readonly record struct SlotHealth(TaskRecord Newest, TaskRecord? Before, 
 
     private static bool IsWanted(TaskRecord task) => task.DesiredState <= TaskState.Running;
 
+    private static bool HasExited(TaskRecord task) =>
+        task.Status.State is TaskState.Complete or TaskState.Failed or TaskState.Rejected;
+
     private SlotHealth Add(TaskRecord task)
     {
         bool isCurrent = IsWanted(task) == IsWanted(Current) ? IsNewer(task, Current) : IsWanted(task);
@@ -117,6 +135,9 @@ public readonly record struct SlotHealth(TaskRecord Newest, TaskRecord? Before, 
 
         return Before is null || IsNewer(task, Before) ? slot with { Before = task } : slot;
     }
+
+    private SlotHealth NoteExit(TaskRecord task) =>
+        HasExited(task) && (LastExited is null || IsNewer(task, LastExited)) ? this with { LastExited = task } : this;
 
     private SlotHealth Finish(ServiceRecord service, ClusterNodes nodes)
     {
@@ -131,18 +152,19 @@ public readonly record struct SlotHealth(TaskRecord Newest, TaskRecord? Before, 
 
     private bool HasPeriodicProgram(ServiceSpec service)
     {
+        // A task that was moved between two runs says nothing about its program.
+        if (Newest.EndedBefore > 0 && Before is not null && !HasExited(Before))
+        {
+            return (this with { Before = LastExited }).HasPeriodicProgram(service);
+        }
+
         // A short task history may have dropped the task that ended.
         if (LastEnded is not { Status.State: TaskState.Complete })
         {
             return LastEnded is null && Cycle >= ShortestCycle && service.Restart.Delay >= ShortestCycle;
         }
 
-        // A server that puts itself in the background exits with 0 too, but at once.
-        bool isWorker = service.Ports.IsEmpty && service.Routes.IsEmpty;
-        bool hasWorked = LastRunTime >= ServiceHealth.StableFor && service.Restart.Delay > DefaultRestartDelay;
-        return isWorker
-            ? hasWorked || service.Restart.Delay >= ShortestCycle || Cycle >= ShortestCycle
-            : LastRunTime >= ShortestCycle;
+        return IsPeriodicRun(service, LastRunTime, Cycle);
     }
 
     private TaskFault? FindFault(ServiceRecord service, ClusterNodes nodes)

@@ -1,7 +1,9 @@
+using Cluster.Control;
 using Cluster.Control.Api;
 using Cluster.Control.Releases;
 using Cluster.Import.Translation;
 using Cluster.Model;
+using Cluster.Model.Health;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
@@ -51,6 +53,62 @@ public sealed class ReleaseVerdictTests
         _scene.Deploy(Entry("web:2"), worker);
         Assert.Equal("Succeeded Succeeded", _scene.History);
         Assert.Empty(_scene.Release.Warnings);
+    }
+
+    [Fact]
+    public void A_worker_that_finishes_within_the_monitor_period_can_be_updated()
+    {
+        const string Periodic = "deploy: {restart_policy: {delay: 5m}}";
+        _scene.Problems.Crash = task => AgeOf(task) >= 3 ? "" : null;
+        _scene.Deploy(Entry("worker:1", Periodic));
+        _scene.Deploy(Entry("worker:2", Periodic));
+
+        Assert.Equal("Succeeded Succeeded", _scene.History);
+    }
+
+    [Theory]
+    [InlineData("", true)]
+    [InlineData(Exit, false)]
+    public void A_worker_that_is_moved_between_two_runs_keeps_its_health(string error, bool isUp)
+    {
+        _scene.Problems.Crash = _ => error;
+        _scene.Deploy(Entry("worker:1", "deploy: {restart_policy: {delay: 5m}}"));
+        _scene.Run(16 * 60);
+        TaskRecord waiting = Assert.Single(_scene.Control.CurrentOf(_scene.Service("worker").Id));
+        _scene.Control.SetNode(waiting.NodeId, static node =>
+            node with
+            {
+                Spec = node.Spec with { Availability = NodeAvailability.Drain },
+            }
+        );
+        _scene.Run();
+
+        ServiceHealth health = _scene.Control.State.HealthOf(_scene.Service("worker"));
+        Assert.NotEqual(waiting.NodeId, health.Slots[0].Current.NodeId);
+        Assert.Equal((isUp, isUp), (health.IsUp, health.Slots[0].ExitsInRow == 0));
+    }
+
+    [Fact]
+    public void A_global_service_that_loses_its_only_node_before_it_has_run_fails_the_release()
+    {
+        _scene.Control.AddNode("edge");
+        _scene.Apply(
+            _scene.Order(Entry("web:1", "deploy: {mode: global, placement: {constraints: [node.hostname==edge]}}"))
+        );
+        _scene.Control.Settle();
+        TaskRecord task = Assert.Single(_scene.Control.State.Tasks);
+        _scene.Control.SetNode(task.NodeId, static node =>
+            node with
+            {
+                Status = node.Status with { State = NodeState.Down },
+            }
+        );
+        _scene.Control.Settle();
+
+        Assert.Equal(
+            ("Failed", "service app_web: all its nodes are down or cannot start tasks: edge"),
+            (_scene.History, _scene.Release.Reason)
+        );
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using Cluster.Api.Codec;
 using Cluster.Control.Api;
+using Cluster.Control.Releases;
 using Cluster.Control.Scaling;
 using Cluster.Model;
 using Cluster.Model.Ids;
@@ -9,6 +10,7 @@ using Cluster.Model.Scaling;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 using Cluster.Testing.Control;
+using Cluster.UnitTests.Releases;
 using Xunit;
 
 namespace Cluster.UnitTests.Scaling;
@@ -159,6 +161,21 @@ public sealed class ScalingLoopTests
         Report(rate: 0);
         Assert.Single(_scene.CurrentOf(_web));
         Assert.Equal(["no request for 1m0s", "a request is waiting"], Web.Scaling.Steps.Select(static step => step.Reason));
+    }
+
+    [Fact]
+    public void Goes_to_zero_only_when_the_release_has_seen_a_task_run()
+    {
+        StackSpec file = ReleaseScene.FileOf(ReleaseScene.Entry("web:1", ReleaseScene.Nowhere));
+        ServiceSpec web = Routed(file.Services[0]) with { Scaling = new() { Min = 0, Max = 5, IdleTime = TimeSpan.FromMinutes(1) } };
+        _scene.Do(tx => new DeployOrder(file with { Services = [web] }, new(_scene.Ids.Next())).Apply(tx, _scene.Ids));
+        _web = _scene.State.Services.Single().Id;
+        Assert.Equal(1, Run(200, rate: 0)[^1]);
+        Assert.Equal(ReleaseState.Deploying, _scene.State.Stacks.Single().Release!.State);
+
+        _reporting.Add(_scene.AddNode("nowhere"));
+        Assert.Equal(0, Run(200, rate: 0)[^1]);
+        Assert.Equal(ReleaseState.Succeeded, _scene.State.Stacks.Single().Release!.State);
     }
 
     [Fact]

@@ -29,9 +29,9 @@ public static class AlertDeliveries
                 .Select(record => new PendingMessage(
                     record.Key,
                     record.Alert!,
-                    Later(record.Alert!.RetryAt, status.RetryAt)
+                    ClusterTime.Later(record.Alert!.RetryAt, status.RetryAt)
                 ))
-                .OrderBy(message => Later(message.DueAt, now))
+                .OrderBy(message => ClusterTime.Later(message.DueAt, now))
                 .ThenBy(static message => message.Alert.IsSent ? message.Alert.ResolvedAt : message.Alert.FiredAt),
         ];
         if (pending.Length == 0)
@@ -40,7 +40,7 @@ public static class AlertDeliveries
         }
 
         // A server may fail on one message as if it were down, so after a while the messages take turns.
-        int candidates = pending.Count(message => message.DueAt <= Later(pending[0].DueAt, now));
+        int candidates = pending.Count(message => message.DueAt <= ClusterTime.Later(pending[0].DueAt, now));
         return pending[Math.Max(0, status.Failures - FailuresBeforeTurns) % candidates];
     }
 
@@ -120,8 +120,6 @@ public static class AlertDeliveries
             }
         }
     }
-
-    private static ClusterTime Later(ClusterTime a, ClusterTime b) => a > b ? a : b;
 }
 
 /// <summary>The next message of an alert: its firing, or its resolution if the firing is sent.</summary>

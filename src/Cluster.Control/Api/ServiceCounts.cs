@@ -14,9 +14,6 @@ public readonly record struct ServiceCounts(int Desired, int Running, int Comple
 
     public static ServiceCounts Of(StoreView view, ServiceRecord service) => Of(view, service, new());
 
-    /// <summary>Whether the task counts as running while its node is up.</summary>
-    internal static bool Runs(TaskRecord task) => task.IsReady;
-
     /// <param name="running">Empty; it receives the running tasks.</param>
     internal static ServiceCounts Of(StoreView view, ServiceRecord service, RunningSlots running)
     {
@@ -28,7 +25,7 @@ public readonly record struct ServiceCounts(int Desired, int Running, int Comple
                 (completed, lastCompleted) = (completed + 1, task.Slot);
             if (!task.SlotNode.IsNone && task.TakesSlot() && view.GetNode(task.SlotNode) is { Status.State: not NodeState.Down })
                 nodes.Add(task.SlotNode);
-            if (Runs(task) && view.GetNode(task.NodeId) is { Status.State: not NodeState.Down }) running.Add(task.Slot);
+            if (task.IsReady && view.GetNode(task.NodeId) is { Status.State: not NodeState.Down }) running.Add(task.Slot);
         }
 
         int atOnce = service.Spec.MaxConcurrent == 0 ? service.Spec.Replicas : Math.Min(service.Spec.MaxConcurrent, service.Spec.Replicas);

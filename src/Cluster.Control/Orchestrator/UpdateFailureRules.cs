@@ -76,9 +76,9 @@ internal static class UpdateFailureRules
     public static ClusterTime DeadlineOf(UpdateSlot slot, UpdateStatus update, TimeSpan timeout, ClusterTime isHeardBy)
     {
         // A task that has stopped being ready gets the whole time again.
-        ClusterTime wanted = Later(Later(slot.New!.Meta.CreatedAt, slot.New.Status.UnreadySince), update.StartedAt);
-        ClusterTime possible = Later(slot.NodeIsUpSince, EndOfDrain(slot));
-        return Later(Later(wanted, possible) + timeout, isHeardBy);
+        ClusterTime wanted = ClusterTime.Later(ClusterTime.Later(slot.New!.Meta.CreatedAt, slot.New.Status.UnreadySince), update.StartedAt);
+        ClusterTime possible = ClusterTime.Later(slot.NodeIsUpSince, EndOfDrain(slot));
+        return ClusterTime.Later(ClusterTime.Later(wanted, possible) + timeout, isHeardBy);
     }
 
     /// <summary>A new task is not late because the one before it finishes its requests.</summary>
@@ -88,8 +88,6 @@ internal static class UpdateFailureRules
         { State: TaskState.Shutdown } stopped when slot.Old is null => stopped.Since,
         _ => default,
     };
-
-    private static ClusterTime Later(ClusterTime one, ClusterTime other) => one > other ? one : other;
 
     private static string Describe(TaskState before, TaskState end, TimeSpan ran)
     {

@@ -66,7 +66,7 @@ internal sealed class ProblemLedger(IEnumerable<ProblemRecord> stored)
             // It has become worse, so the time that the milder condition was granted does not apply.
             ClusterTime fresh = now + symptom.Grace;
             ClusterTime granted = known.ExpectedUntil < fresh ? known.ExpectedUntil : fresh;
-            until = granted > until ? granted : until;
+            until = ClusterTime.Later(granted, until);
         }
         else if (known is not null)
         {

@@ -55,7 +55,7 @@ internal static class RequestRules
             return Symptom.Keep(known);
         }
 
-        ClusterTime since = Later(facts.RunningSince, service.Update?.CompletedAt ?? default);
+        ClusterTime since = ClusterTime.Later(facts.RunningSince, service.Update?.CompletedAt ?? default);
         RequestWindow window = situation.Signals.Of(service.Id)?.Sum(since, situation.Now) ?? default;
         bool isFailing = known is null
             ? window is { Failed: >= LeastFailures, FailedShare: >= RaiseShare } && window.FailingFor >= Sustained
@@ -77,7 +77,7 @@ internal static class RequestRules
     private static bool HasEnded(Situation situation, ProblemRecord known, RequestWindow window, ClusterTime since)
     {
         ClusterTime firstRound = situation.Signals.FirstRoundAt;
-        if (firstRound.IsNone || situation.Now - Later(firstRound, since) < Sustained)
+        if (firstRound.IsNone || situation.Now - ClusterTime.Later(firstRound, since) < Sustained)
         {
             return false;
         }
@@ -111,6 +111,4 @@ internal static class RequestRules
             ],
         };
     }
-
-    private static ClusterTime Later(ClusterTime one, ClusterTime other) => one > other ? one : other;
 }

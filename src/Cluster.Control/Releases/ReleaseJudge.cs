@@ -132,12 +132,14 @@ public static class ReleaseJudge
                 .Max(static slot => slot.IsPeriodic ? null : slot.Running?.Status.Since);
             TimeSpan? own = rollout.Service.Spec.Update.ProgressDeadline;
             ClusterTime? afterOthers = othersSince + (own ?? CrashTimeAfterOthers);
-            ClusterTime notBefore = Later(stack.Revision.At, afterOthers ?? default);
+            ClusterTime notBefore = ClusterTime.Later(stack.Revision.At, afterOthers ?? default);
 
             // A task is created when its predecessor has exited.
             if (
                 NextAttemptsOf(rollout)
-                    .Any(task => task.Meta.CreatedAt >= Later(notBefore, task.FirstEndedAt + (own ?? CrashTime)))
+                    .Any(task =>
+                        task.Meta.CreatedAt >= ClusterTime.Later(notBefore, task.FirstEndedAt + (own ?? CrashTime))
+                    )
             )
             {
                 string last = rollout.Health.Faults is [var first, ..] ? $": {first.Fault.Describe()}" : "";
@@ -170,7 +172,8 @@ public static class ReleaseJudge
             IEnumerable<TaskRecord> tasks = rollout.Slots.Select(static slot => slot.Current);
             foreach (TaskRecord task in tasks.Where(static task => task.Status.Cause == TaskCause.NotReady))
             {
-                ClusterTime deadline = Later(since, Later(task.Status.Since, task.Status.UnreadySince)) + timeout;
+                ClusterTime deadline =
+                    ClusterTime.Later(since, ClusterTime.Later(task.Status.Since, task.Status.UnreadySince)) + timeout;
                 if (now >= deadline)
                 {
                     return Failure(rollout, $"after {GoDuration.Format(timeout)} a task is still {task.Status.Error}");
@@ -190,6 +193,4 @@ public static class ReleaseJudge
         new(state, Shorten($"service {service}: {reason}"));
 
     private static string Shorten(string text) => TextRules.Truncate(text, MaxReasonLength);
-
-    private static ClusterTime Later(ClusterTime one, ClusterTime other) => one > other ? one : other;
 }

@@ -18,6 +18,8 @@ public readonly record struct ClusterTime(long Ticks) : IComparable<ClusterTime>
 
     public static ClusterTime FromUtc(DateTimeOffset time) => new(time.UtcTicks);
 
+    public static ClusterTime Later(ClusterTime a, ClusterTime b) => a > b ? a : b;
+
     public static ClusterTime operator +(ClusterTime time, TimeSpan span) =>
         span.Ticks > DateTime.MaxValue.Ticks - time.Ticks ? MaxValue : new(time.Ticks + span.Ticks);
 

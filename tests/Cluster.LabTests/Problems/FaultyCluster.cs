@@ -13,9 +13,6 @@ internal sealed class FaultyCluster(Lab lab, CancellationToken ct) : IAsyncDispo
     private const string Copies = "volume-label=cluster.copies=3,volume-label=cluster.copies.every=2s";
     private const string Job = "--mode replicated-job --restart-condition none";
 
-    /// <summary>On a busy machine, stopping the last task first can be an outage that is long enough for an alert.</summary>
-    private const string Update = "service update --update-order start-first --update-monitor 1s";
-
     /// <summary>Fills a buffer of 48 MiB, and then blocks.</summary>
     private const string Hungry =
         "busybox mkfifo /dev/shm/pipe; exec 3<>/dev/shm/pipe; exec busybox dd if=/dev/zero of=/dev/shm/pipe bs=48M";
@@ -112,7 +109,7 @@ internal sealed class FaultyCluster(Lab lab, CancellationToken ct) : IAsyncDispo
             RunAsync("service rm crashes backup-hangs"),
             RunAsync("service update --detach --env-add FIXED=1 report"),
             RunAsync("service update --detach --env-add FIXED=1 --force backup-typo"),
-            RunAsync($"{Update} --detach --env-add GOOD=1 release")
+            RunAsync("service update --detach --update-monitor 1s --env-add GOOD=1 release")
         );
     }
 
@@ -134,8 +131,8 @@ internal sealed class FaultyCluster(Lab lab, CancellationToken ct) : IAsyncDispo
     {
         await RunAsync("service rm --wait files db");
         await Task.WhenAll(
-            RunAsync($"{Update} --env-add RELEASE=2 site"),
-            RunAsync($"{Update} --env-add RELEASE=2 --update-parallelism 0 many"),
+            RunAsync("service update --env-add RELEASE=2 --update-monitor 1s site"),
+            RunAsync("service update --env-add RELEASE=2 --update-monitor 1s --update-parallelism 0 many"),
             RunAsync("service scale release=0 homeless=3")
         );
     }

@@ -114,7 +114,6 @@ public sealed class ReleaseVerdictTests(TwoMachinesFixture fixture, ITestOutputH
 
         private async Task ReleaseSecondAsync()
         {
-            // A sync waits for the branch's newest commit, so a superseded commit has no exit code of its own.
             if (row is { UsesGit: true, Verdict: Superseded })
             {
                 (await ReleaseAsync(row.Second, "--detach")).OrThrow();

@@ -72,8 +72,7 @@ internal sealed partial class ControlService
     private DeployRemarks RemarksOf(ServerCallContext context, Model.Specs.ServiceSpec? before, Model.Specs.ServiceSpec sent, ServiceRecord after)
     {
         OperationCaller caller = OperationCaller.Of(context, ActorOf(context));
-        DeployRemarks remarks = DeployRemarks.Of(control.Committed.Current, before, sent, after.Spec, caller.SeesAll);
-        return new([.. caller.Redact(remarks.Warnings)], [.. caller.Redact(remarks.Notes)]);
+        return DeployRemarks.Of(control.Committed.Current, before, sent, after.Spec, caller.SeesAll);
     }
 
     private static Model.Specs.Labels? NotesOf(ClientNotes? notes) => notes is null ? null : Model.Specs.Labels.From(notes.Notes);

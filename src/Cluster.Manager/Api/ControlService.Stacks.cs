@@ -83,7 +83,7 @@ internal sealed partial class ControlService
             Changes = { deployment.Changes.Select(ToProto) },
             Snapshot = saved.Snapshot?.ToProto(),
             Warnings = { saved.Warnings, remarks.Warnings },
-            Notes = { caller.Redact(saved.Notes.Concat(remarks.Notes)) },
+            Notes = { saved.Notes, remarks.Notes },
         };
     }
 

@@ -116,7 +116,7 @@ internal sealed class DataRollbacks(ManagerEventLoop control, NodeVolumeCalls no
             volumes,
             time
         );
-        return new() { Stack = plan.Stack.ToProto(), Plan = { caller.Redact(lines) } };
+        return new() { Stack = plan.Stack.ToProto(), Plan = { lines } };
     }
 
     private async Task TakeStepAsync(StackRecord locked, CancellationToken ct)

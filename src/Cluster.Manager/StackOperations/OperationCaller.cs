@@ -14,9 +14,6 @@ internal sealed record OperationCaller(string Actor, ScopedCall? Scope = null)
     public static OperationCaller Of(ServerCallContext context, string actor) =>
         new(actor, context.UserState.Values.OfType<ScopedCall>().FirstOrDefault());
 
-    public IEnumerable<string> Redact(IEnumerable<string> lines) =>
-        lines.Select(line => Scope?.View.Redact(line) ?? line);
-
     /// <exception cref="RpcException">A volume is outside the caller's scope.</exception>
     public void RequireAccess(IEnumerable<StackVolume> volumes)
     {

@@ -22,6 +22,7 @@ internal static class CloneRules
                             ? [.. file.Services.Select(SpecCodec.ToModel)]
                             : []
                     ),
+                Reduce = static (view, response) => view.Reduce(response.Stack),
             },
             new ScopeRule<StartCloneRequest, Stack>("Clones/StartClone")
             {
@@ -30,10 +31,12 @@ internal static class CloneRules
                     view.RequireStack(request.StackId) ?? CheckChanged(view, request.Changed?.ToModel()),
                 Verify = static (call, request) =>
                     call.VerifyAsync([.. request.Changed?.Services.Select(SpecCodec.ToModel) ?? []]),
+                Reduce = Reductions.Reduce,
             },
             new ScopeRule<SetCloneTtlRequest, Stack>("Clones/SetCloneTtl")
             {
                 Check = static (view, request) => view.RequireStack(request.StackId),
+                Reduce = Reductions.Reduce,
             },
         ];
 

@@ -97,6 +97,42 @@ internal static class Reductions
         }
     }
 
+    public static void Reduce(this ScopedView view, Stack? stack)
+    {
+        if (stack is null)
+        {
+            return;
+        }
+
+        stack.OperationFailure = view.Redact(stack.OperationFailure);
+        view.Reduce(stack.Release);
+
+        // The error of a commit that was deployed is the verdict of its release.
+        if (stack.Git?.Attempt is { Revision: > 0 } attempt)
+        {
+            attempt.Error = view.Redact(attempt.Error);
+        }
+    }
+
+    public static void Reduce(this ScopedView view, Revision? revision)
+    {
+        if (revision is not null)
+        {
+            revision.Outcome = view.Redact(revision.Outcome);
+            view.Reduce(revision.Release);
+        }
+    }
+
+    /// <summary>A verdict quotes the errors of tasks.</summary>
+    public static void Reduce(this ScopedView view, StackRelease? release)
+    {
+        if (release is not null)
+        {
+            release.Reason = view.Redact(release.Reason);
+            view.Redact(release.Warnings);
+        }
+    }
+
     public static void Reduce(this ScopedView view, Task task)
     {
         if (task.Status is { } status)

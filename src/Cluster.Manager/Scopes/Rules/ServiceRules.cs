@@ -29,6 +29,11 @@ internal static class ServiceRules
             {
                 Check = CheckCreation,
                 Verify = static (call, request) => call.VerifyAsync([request.Spec.ToModel()]),
+                Reduce = static (view, response) =>
+                {
+                    view.Redact(response.Warnings);
+                    view.Redact(response.Notes);
+                },
             },
             new ScopeRule<UpdateServiceRequest, UpdateServiceResponse>("Control/UpdateService")
             {
@@ -36,7 +41,12 @@ internal static class ServiceRules
                 Check = static (view, request) =>
                     view.RequireService(request.ServiceId) ?? CheckSpec(view, request.Spec),
                 Verify = static (call, request) => call.VerifyAsync([request.Spec.ToModel()]),
-                Reduce = static (view, response) => view.Reduce(response.Service),
+                Reduce = static (view, response) =>
+                {
+                    view.Reduce(response.Service);
+                    view.Redact(response.Warnings);
+                    view.Redact(response.Notes);
+                },
             },
             new ScopeRule<RollbackServiceRequest, RollbackServiceResponse>("Control/RollbackService")
             {

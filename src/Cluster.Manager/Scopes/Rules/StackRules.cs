@@ -12,10 +12,15 @@ internal static class StackRules
             new ScopeRule<GetStackRequest, GetStackResponse>("Control/GetStack")
             {
                 Check = static (view, request) => view.ResolveStack(request.Stack, id => request.Stack = id),
+                Reduce = static (view, response) => view.Reduce(response.Stack.Stack),
             },
             new ScopeRule<ListStacksRequest, ListStacksResponse>("Control/ListStacks")
             {
-                Reduce = static (view, response) => response.Stacks.Keep(summary => view.Covers(summary.Stack.Name)),
+                Reduce = static (view, response) =>
+                {
+                    response.Stacks.Keep(summary => view.Covers(summary.Stack.Name));
+                    response.Stacks.ForEach(summary => view.Reduce(summary.Stack));
+                },
                 Paging = new(
                     static page => page.NextAfterStackId,
                     static page => page.Stacks.LastOrDefault()?.Stack.Id,
@@ -35,16 +40,26 @@ internal static class StackRules
                 Reduce = static (view, response) =>
                 {
                     response.Files.Keep(view.Sees);
+                    view.Reduce(response.Stack);
+                    view.Reduce(response.Before);
+                    view.Reduce(response.After);
                     view.Redact(response.Warnings);
+                    view.Redact(response.Notes);
                 },
             },
             new ScopeRule<RollbackStackRequest, RollbackStackResponse>("Control/RollbackStack")
             {
                 Check = static (view, request) => view.RequireStack(request.StackId),
+                Reduce = static (view, response) => view.Reduce(response.Stack),
             },
             new ScopeRule<RollbackStackDataRequest, RollbackStackDataResponse>("Control/RollbackStackData")
             {
                 Check = static (view, request) => view.RequireStack(request.StackId) ?? CheckTarget(view, request),
+                Reduce = static (view, response) =>
+                {
+                    view.Reduce(response.Stack);
+                    view.Redact(response.Plan);
+                },
             },
             new ScopeRule<RemoveStackRequest, RemoveStackResponse>("Control/RemoveStack")
             {
@@ -60,6 +75,7 @@ internal static class StackRules
                 {
                     // An administrator may have moved a service here from another stack.
                     response.Revisions.Keep(revision => revision.Services.All(view.Owns));
+                    response.Revisions.ForEach(view.Reduce);
                     response.Files.Keep(view.Sees);
                 },
             },
@@ -71,10 +87,12 @@ internal static class StackRules
                         : GitFollowers.CheckSource(view, request.Stack, request.Source.ToModel()),
                 Verify = static (call, request) =>
                     GitFollowers.CheckServerAsync(call.View.Scope, request.Source.Url, call.Cancellation),
+                Reduce = Reductions.Reduce,
             },
             new ScopeRule<SteerGitRequest, Stack>("GitStacks/SteerGit")
             {
                 Check = static (view, request) => view.RequireStack(request.StackId),
+                Reduce = Reductions.Reduce,
             },
             new ScopeRule<GetGitProgressRequest, GitProgress>("GitStacks/GetGitProgress")
             {

@@ -52,8 +52,10 @@ internal static class WatchFilter
             case WatchEvent.ObjectOneofCase.File when view.Sees(news.File):
                 ForgetPreviousUnless(news, news.PreviousFile is { } file && view.Sees(file));
                 return true;
-            case WatchEvent.ObjectOneofCase.Stack:
-                return view.Covers(news.Stack.Name);
+            case WatchEvent.ObjectOneofCase.Stack when view.Covers(news.Stack.Name):
+                view.Reduce(news.Stack);
+                view.Reduce(news.PreviousStack);
+                return true;
             case WatchEvent.ObjectOneofCase.Volume when view.SeesVolume(news.Volume.Name):
                 view.Reduce(news.Volume);
                 return true;

@@ -23,6 +23,7 @@ internal static class RolloutText
             RolloutStage.NoResponse =>
                 $"service {name} runs, but {rollout.Reason}: check the port of its route and 'cluster service logs {name}'",
             RolloutStage.GivenUp => DescribeEnd(service.Spec, rollout.GivenUp!),
+            RolloutStage.NoNode => $"service {name}: {rollout.Reason}; 'cluster status' shows why",
             _ => $"service {name}: {rollout.Reason}; 'cluster service history {name}' lists its revisions",
         };
     }

@@ -54,7 +54,7 @@ public static class ReleaseJudge
         Rollout[] pending = [.. rollouts.Where(static one => one.Stage != RolloutStage.Reached)];
         if (pending.Length == 0)
         {
-            return superseded ?? JudgeMissedNodes(rollouts) ?? JudgeReached(rollouts, stack.Revision.At, now);
+            return superseded ?? JudgeReached(rollouts, stack.Revision.At, now);
         }
 
         return superseded ?? FindCrashLoop(view, stack, pending) ?? JudgeReadiness(pending, stack.Revision.At, now);
@@ -80,23 +80,6 @@ public static class ReleaseJudge
         }
 
         return FirstResponseCheck.FailureOf(health.Service) is { } failure ? $"{subject} runs, but {failure}" : null;
-    }
-
-    /// <summary>A global service is not waited for on unavailable nodes, but it has to run on one.</summary>
-    private static ReleaseVerdict? JudgeMissedNodes(List<Rollout> rollouts)
-    {
-        if (
-            rollouts.Find(static one => one is { MissedNodes.Count: > 0, Service.IsRunSkipped: false })
-            is not { } rollout
-        )
-        {
-            return null;
-        }
-
-        string names = string.Join(", ", rollout.MissedNodes.Select(static node => node.Name));
-        return rollout.MissedNodes.All(static node => node.Status.State == NodeState.Down || node.IsObstructed)
-            ? Failure(rollout, $"all its nodes are down or cannot start tasks: {names}")
-            : new(ReleaseState.Deploying);
     }
 
     private static ReleaseVerdict JudgeReached(List<Rollout> rollouts, ClusterTime since, ClusterTime now)

@@ -11,6 +11,9 @@ public sealed class Rollout
 
     private readonly RolloutGoal _goal;
 
+    /// <summary>The nodes of a global service that runs nowhere because none of them is available.</summary>
+    private readonly NodeRecord[] _missedNodes = [];
+
     public Rollout(ServiceHealth health, ClusterNodes nodes, RolloutGoal goal)
     {
         _goal = goal;
@@ -25,7 +28,7 @@ public sealed class Rollout
             HashSet<NodeId> awaited = [.. byObstacle[false].Select(static node => node.Id)];
             Slots = [.. health.Slots.Where(slot => awaited.Contains(slot.Newest.SlotNode))];
             Wanted = awaited.Count;
-            MissedNodes = Wanted == 0 && !health.Slots.Any(IsDone) ? [.. nodes.Matching(Service.Spec)] : [];
+            _missedNodes = Wanted == 0 && !health.Slots.Any(IsDone) ? [.. nodes.Matching(Service.Spec)] : [];
             LeftOut =
             [
                 .. byObstacle[true]
@@ -56,9 +59,6 @@ public sealed class Rollout
     /// <summary>The nodes that lack the task of a global service only because they cannot start tasks.</summary>
     public IReadOnlyList<NodeRecord> LeftOut { get; } = [];
 
-    /// <summary>The nodes of a global service that runs nowhere because none of them is available.</summary>
-    public IReadOnlyList<NodeRecord> MissedNodes { get; } = [];
-
     public bool HasFailed => Stage >= RolloutStage.DependencyFailed;
 
     /// <summary>Whether the service is being scaled while its new version is held back.</summary>
@@ -85,6 +85,8 @@ public sealed class Rollout
             RolloutStage.UpdateFailed or RolloutStage.RollingBack or RolloutStage.RolledBack => Service.Update!.Message,
             RolloutStage.NoResponse => FirstResponseCheck.FailureOf(Service)!,
             RolloutStage.GivenUp => $"a task has ended and is not restarted: {DescribeEnd(GivenUp!)}",
+            RolloutStage.NoNode => "all its nodes are down or cannot start tasks: "
+                + string.Join(", ", _missedNodes.Select(static node => node.Name)),
             _ => "",
         };
 
@@ -129,6 +131,13 @@ public sealed class Rollout
 
     private RolloutStage StageOfTasks()
     {
+        // A global service is not waited for on unavailable nodes, but it has to run on one.
+        if (_missedNodes.Length > 0)
+        {
+            bool areLost = _missedNodes.All(static node => node.Status.State == NodeState.Down || node.IsObstructed);
+            return areLost ? RolloutStage.NoNode : RolloutStage.Progressing;
+        }
+
         bool hasOtherTasks = Slots.Any(slot => !IsDone(slot) && !slot.Current.Status.State.IsTerminal());
         if (Done != Wanted || hasOtherTasks)
         {

@@ -32,4 +32,7 @@ public enum RolloutStage
 
     /// <summary>A task has ended, and is not restarted.</summary>
     GivenUp,
+
+    /// <summary>All nodes of a global service are down or cannot start tasks.</summary>
+    NoNode,
 }

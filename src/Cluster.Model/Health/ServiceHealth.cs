@@ -22,7 +22,7 @@ public sealed record ServiceHealth
     /// <summary>The reason for the state. <see cref="Faults"/> has the details.</summary>
     public ServiceCondition Condition { get; private init; }
 
-    /// <summary>In order. A global service has none on a node that is down or gone.</summary>
+    /// <summary>In order. Those of a global service on nodes that are down count only if it has no others.</summary>
     public IReadOnlyList<SlotHealth> Slots { get; init; } = [];
 
     public int Wanted { get; private init; }
@@ -56,12 +56,7 @@ public sealed record ServiceHealth
     /// <param name="tasks">All tasks of the service, ordered by slot.</param>
     public static ServiceHealth Of(ServiceRecord service, IEnumerable<TaskRecord> tasks, ClusterNodes nodes)
     {
-        SlotHealth[] slots =
-        [
-            .. SlotHealth
-                .Of(service, tasks, nodes)
-                .Where(slot => slot.Newest.SlotNode.IsNone || nodes.IsUp(slot.Newest.SlotNode)),
-        ];
+        SlotHealth[] slots = SlotsOf(service, tasks, nodes);
         SlotHealth[] faulty = Array.FindAll(slots, static slot => slot.Fault is not null);
         int wanted = service.Spec.Mode.IsGlobal() ? slots.Count(static slot => !slot.IsStopped) : service.Spec.Replicas;
         ServiceHealth health = new()
@@ -85,6 +80,17 @@ public sealed record ServiceHealth
     {
         string state = State.ToString().ToLowerInvariant();
         return Faults is [var first, ..] && !IsUp ? $"{state}: {first.Fault.Describe()}" : state;
+    }
+
+    private static SlotHealth[] SlotsOf(ServiceRecord service, IEnumerable<TaskRecord> tasks, ClusterNodes nodes)
+    {
+        SlotHealth[] all = [.. SlotHealth.Of(service, tasks, nodes)];
+        SlotHealth[] up = Array.FindAll(all, slot => slot.Newest.SlotNode.IsNone || nodes.IsUp(slot.Newest.SlotNode));
+        bool runsNowhere = service.Spec.Mode == ServiceMode.Global && up.All(static slot => slot.IsStopped);
+        return runsNowhere ? Array.FindAll(all, slot => slot.IsStopped || AwaitsNode(slot)) : up;
+
+        bool AwaitsNode(SlotHealth slot) =>
+            slot.Current.DesiredState <= TaskState.Running && nodes.Find(slot.Newest.SlotNode) is not null;
     }
 
     private static bool IsPastFirstStart(ServiceRecord service, SlotHealth slot)

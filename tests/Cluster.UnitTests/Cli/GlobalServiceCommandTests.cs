@@ -74,6 +74,17 @@ public sealed class GlobalServiceCommandTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Fails_if_none_of_its_nodes_can_run_it()
+    {
+        _daemon.Control.Nodes[0].Description.TaskObstacle = "the disk is full";
+        _daemon.Control.Nodes[1].Status.State = NodeState.Down;
+        _daemon.Control.Services.Clear();
+        CliResult result = await _daemon.RunAsync("service", "create", "--quiet", "--name", "web", "--mode", "global", "lab/web:1");
+        Assert.Equal(1, result.ExitCode);
+        Assert.Contains("service web: all its nodes are down or cannot start tasks", result.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Leaves_out_only_an_eligible_node_without_the_current_task()
     {
         var node = Records.Node(Records.W1, "w1").ToModel();

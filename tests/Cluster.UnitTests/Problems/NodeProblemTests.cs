@@ -58,6 +58,35 @@ public sealed class NodeProblemTests
         Assert.Empty(Control.State.Problems);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_global_service_is_down_only_while_all_its_nodes_are(bool isNodeRemoved)
+    {
+        Control.AddService("edge", 1, static spec => ProblemScene.On(spec, "n3") with { Mode = ServiceMode.Global });
+        Control.AddService("agent", 1, static spec => spec with { Mode = ServiceMode.Global });
+        _scene.Run(5);
+        Control.SetState(Third, NodeState.Down);
+        _scene.Run(2 * Minute);
+
+        _scene.AssertAlerts("+node-down n3");
+        ProblemRecord outage = _scene.Single(ProblemKinds.MissingReplicas);
+        Assert.Equal(("edge", _scene.Single(ProblemKinds.NodeDown).Id), (outage.Subject.Name, outage.CausedBy));
+
+        if (isNodeRemoved)
+        {
+            Control.Do(transaction => NodeCommands.Remove(transaction, Third, force: true));
+        }
+        else
+        {
+            Control.SetState(Third, NodeState.Ready);
+        }
+
+        _scene.Run(5 * Minute);
+        _scene.AssertAlerts("-node-down n3");
+        Assert.Empty(Control.State.Problems);
+    }
+
     [Fact]
     public void A_consequence_that_outlasts_its_cause_becomes_a_problem()
     {

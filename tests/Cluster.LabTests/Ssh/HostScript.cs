@@ -15,7 +15,9 @@ internal static class HostScript
         string top = Path.GetDirectoryName(Path.GetDirectoryName(Lab.Script))!;
         string path = Path.Combine(top, "tests", "Cluster.LabTests", script);
         CommandResult result = await Command.RunAsync("env", [.. environment, path], limit.Token);
-        output.WriteLine($"{result.Errors}\n{result.Output}");
-        result.OrThrow();
+        output.WriteLine($"{result.Output}\n{result.Errors}");
+
+        // The summary of a test run keeps only the end of a message, and that must be the failure.
+        (result with { Output = "" }).OrThrow();
     }
 }

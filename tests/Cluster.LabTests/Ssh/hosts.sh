@@ -27,11 +27,13 @@ if [[ -z ${work:-} ]]; then
     exit
 fi
 
-# The hosts' logs explain most failures.
-print_logs() {
-    [[ $1 == 0 ]] || tail -n 40 "$work"/*/{console,upper/var/log/clusterd.log} >&2 || true
+# explain_exit CODE COMMAND: the hosts' logs explain most failures. They go to stdout, so that stderr ends with the failure.
+explain_exit() {
+    [[ $1 != 0 ]] || return 0
+    tail -n 40 "$work"/*/{console,upper/var/log/clusterd.log} 2>&1 || true
+    step "ended at $(date +%T) in: $2"
 }
-trap 'print_logs $?' EXIT
+trap 'explain_exit $? "$BASH_COMMAND"' EXIT
 
 fail() { echo "${0##*/}: $*" >&2; exit 1; }
 step() { echo "--- $SECONDS s: $*" >&2; }

@@ -75,7 +75,7 @@ cluster service create --quiet --name db --network inner --constraint node.hostn
 cluster service create --quiet --name app --network inner --mode global --dns-option attempts:1 --dns-option timeout:30 test/app:1 sh -c '
     until wget -q -O /dev/null http://db/; do sleep 1; done 2>/dev/null
     echo started
-    while [ "$rows" != end ]; do rows=$(wget -q -O - http://db/) || echo lost; sleep 0.2; done
+    while [ "$rows" != stop ]; do rows=$(wget -q -O - http://db/) || echo lost; sleep 0.2; done
     echo ended
     sleep 3600'
 soon prints 4 requests started
@@ -106,10 +106,11 @@ rm "$work/shared/busy"
 wait $upgrading
 expect "$next $next $next $next" nodes '{{.EngineVersion}}'
 expect '' cluster config ls --quiet
-cluster task exec -i db.1 sh -c 'cat >/next && busybox mv /next /index.html' <<<end
+# Both words have the same length, because httpd reads the size of a file before it opens it.
+cluster task exec -i db.1 sh -c 'cat >/next && busybox mv /next /index.html' <<<stop
 soon prints 4 requests ended
-[[ $(cluster service ps app db --quiet) == "$containers" ]] || fail "the upgrade replaced tasks"
-expect 0 requests lost
+[[ $(cluster service ps app db --quiet) == "$containers" ]] || fail "the upgrade replaced tasks: $(cluster service ps app db)"
+prints 0 requests lost || fail "the upgrade lost requests: $(cluster service logs --timestamps --tail 5 app 2>&1)"
 cluster service rm app
 
 step "a rolling reboot that is interrupted, and resumes"

@@ -11,6 +11,9 @@ public interface IRouteProxy
     /// <summary>The proxy runs only while there are routes.</summary>
     void UseRoutes(ValueList<RoutedService> services);
 
+    /// <summary>Tells the health endpoint what the node can reach. Called whenever a verdict or the table changes.</summary>
+    void UsePaths(Model.Paths.NodePaths paths);
+
     /// <param name="secrets">All secrets of sites, each with its <see cref="SecretContent.SiteName"/>.</param>
     void UseSecrets(IReadOnlyList<SecretContent> secrets);
 

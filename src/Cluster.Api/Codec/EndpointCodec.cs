@@ -10,6 +10,7 @@ internal static class EndpointCodec
         SessionAddress = model.SessionAddress.ToString(),
         Encryption = model.Encryption.ToProto(),
         Down = model.IsDown,
+        AnswersProbes = model.AnswersProbes,
     };
 
     public static NodeEndpoint ToModel(this V1.NodeEndpoint proto, NodeId id) => new(id, FieldReader.OptionalAddress(proto.Address, "address"))
@@ -18,6 +19,7 @@ internal static class EndpointCodec
         SessionAddress = FieldReader.OptionalAddress(proto.SessionAddress, "session_address"),
         Encryption = proto.Encryption.ToModel("encryption"),
         IsDown = proto.Down,
+        AnswersProbes = proto.AnswersProbes,
     };
 
     public static V1.NetworkAssignment ToProto(this NetworkAssignment model) => new()
@@ -72,6 +74,7 @@ internal static class EndpointCodec
         NodeAddress = model.NodeAddress.ToString(),
         Addresses = { model.Addresses.Select(NetworkCodec.ToProto) },
         Active = model.TakesConnections,
+        Absence = (V1.EndpointAbsence)model.Absence,
         OnlyRouted = model.IsOnlyRouted,
         CanaryShare = model.CanaryShare,
         Opening = model.IsOpening,
@@ -88,6 +91,7 @@ internal static class EndpointCodec
         NodeAddress = FieldReader.OptionalAddress(proto.NodeAddress, "node_address"),
         Addresses = FieldReader.List(proto.Addresses, "addresses", NetworkCodec.ToModel),
         TakesConnections = proto.Active,
+        Absence = (EndpointAbsence)proto.Absence,
         IsOnlyRouted = proto.OnlyRouted,
         CanaryShare = proto.CanaryShare,
         IsOpening = proto.Opening,

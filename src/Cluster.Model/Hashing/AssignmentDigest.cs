@@ -112,6 +112,7 @@ public static class AssignmentDigest
 
         if (node.Encryption != Encryption.EncryptionStage.Off) hash.Add((long)node.Encryption);
         if (node.IsDown) hash.Add("down");
+        if (node.AnswersProbes) hash.Add("answers probes");
         return Finish(hash);
     }
 
@@ -175,6 +176,7 @@ public static class AssignmentDigest
         if (task.Hostname.Length > 0) hash.Add(task.Hostname);
         if (task.IsOnlyRouted) hash.Add("only routed");
         if (task.CanaryShare > 0) hash.Add((long)task.CanaryShare);
+        if (task.Absence != EndpointAbsence.None) hash.Add($"absence {(int)task.Absence}");
         return Finish(hash);
     }
 

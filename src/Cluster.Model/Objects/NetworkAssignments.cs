@@ -40,6 +40,9 @@ public sealed record NodeEndpoint(NodeId Id, NetworkAddress Address)
 
     /// <summary>Whether the node is down. Always false while <see cref="Encryption"/> is off.</summary>
     public bool IsDown { get; init; }
+
+    /// <summary>Whether the node's version answers path probes. The silence of an older one means nothing.</summary>
+    public bool AnswersProbes { get; init; }
 }
 
 /// <summary>Describes how a service is reached on a node's networks and through the routing mesh.</summary>
@@ -79,6 +82,9 @@ public sealed record TaskEndpoint
     /// Whether DNS and published ports route to the task: it is running, is not unhealthy, and should keep running.
     /// </summary>
     public bool TakesConnections { get; init; }
+
+    /// <summary>Set while the task's node is down. <see cref="TakesConnections"/> is false then.</summary>
+    public EndpointAbsence Absence { get; init; }
 
     /// <summary>Whether routes lead to the task although it takes no other connections.</summary>
     public bool IsOnlyRouted { get; init; }

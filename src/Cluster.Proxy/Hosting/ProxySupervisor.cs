@@ -59,6 +59,8 @@ public sealed partial class ProxySupervisor(string directory, string program, Ti
         _news.Writer.TryWrite(true);
     }
 
+    public void UsePaths(Model.Paths.NodePaths paths) => _news.Writer.TryWrite(true);
+
     public void UseSecrets(IReadOnlyList<SecretContent> secrets)
     {
         _secrets = secrets;

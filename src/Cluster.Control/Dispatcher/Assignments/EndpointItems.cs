@@ -28,6 +28,7 @@ internal static class EndpointItems
             SessionAddress = node.Status.NetworkAddress,
             Encryption = view.Cluster?.Encryption ?? EncryptionStage.Off,
             IsDown = view.Cluster is { Encryption: not EncryptionStage.Off } && node.Status.State == NodeState.Down,
+            AnswersProbes = node.Description.FeatureLevel >= FeatureLevels.Fourth,
         })
         : null;
 
@@ -56,7 +57,7 @@ internal static class EndpointItems
     public static bool IsFoundOtherwise(NodeRecord? before, NodeRecord? after) =>
         before is null || after is null || before.DataPathAddress != after.DataPathAddress
             || before.Status.Address != after.Status.Address || before.Spec.Name != after.Spec.Name
-            || before.Description.Os != after.Description.Os
+            || before.Description.Os != after.Description.Os || before.Description.FeatureLevel != after.Description.FeatureLevel
             || before.Description.Architecture != after.Description.Architecture
             || before.Status.State == NodeState.Down != (after.Status.State == NodeState.Down)
             || before.Description.TunnelKeys != after.Description.TunnelKeys || before.Description.Attachments != after.Description.Attachments;

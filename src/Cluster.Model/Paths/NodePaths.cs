@@ -1,0 +1,10 @@
+namespace Cluster.Model.Paths;
+
+/// <summary>What one node can reach through its data paths.</summary>
+/// <param name="Peers">The paths that it probes: to each node that it sends to, and to a few others.</param>
+/// <param name="CutOffServices">Services that have ready tasks, all of them behind broken paths.</param>
+public sealed record NodePaths(ValueList<PeerPath> Peers, ValueList<ServiceId> CutOffServices)
+{
+    /// <summary>The paths of a node that probes nothing.</summary>
+    public static readonly NodePaths None = new([], []);
+}

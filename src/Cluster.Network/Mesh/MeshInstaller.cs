@@ -11,6 +11,7 @@ namespace Cluster.Network.Mesh;
 internal sealed class MeshInstaller(string bridge, MeshBypass bypass, RouteSocket routes, Func<ILoadBalancer> chooseBalancer)
 {
     private readonly AppliedRules _rules = new();
+    private readonly ChainUpdates _updates = new();
     private ILoadBalancer? _balancer;
 
     /// <summary>The mesh's tables in the kernel.</summary>
@@ -25,9 +26,11 @@ internal sealed class MeshInstaller(string bridge, MeshBypass bypass, RouteSocke
         RoutingMesh? ipv6 = underlay.CarriesIpv6(state.Network) ? state.OverIpv6() : null;
         string rules = new MeshRuleset(bridge, subnet, underlay.Address, bypass, _balancer).Render(state, ipv6);
         HashSet<IPAddress> tasks = [.. state.RemoteTasks.Select(task => task.Address)];
+        bool isKnown = _rules.Tables.Count > 0;
         _rules.Apply(rules, () =>
         {
-            Nftables.Apply(rules);
+            string? update = _updates.Next(rules);
+            if (!isKnown || update is null || !TryApply(update)) Nftables.Apply(rules);
             _balancer.Close(state.Ports, tasks); // or a forgotten flow could get the same task again
             ForgetStuckFlows([.. state.Ports, .. ipv6?.Ports ?? [], .. state.LoopbackPorts, .. ipv6?.LoopbackPorts ?? []]);
         });
@@ -46,6 +49,20 @@ internal sealed class MeshInstaller(string bridge, MeshBypass bypass, RouteSocke
         Nftables.Apply(MeshRuleset.Removal);
         _balancer.Close([], new HashSet<IPAddress>());
         MeshTunnel.Remove(bridge, routes);
+    }
+
+    /// <summary>Returns false if another program has removed the chains.</summary>
+    private static bool TryApply(string update)
+    {
+        try
+        {
+            Nftables.Apply(update);
+            return true;
+        }
+        catch (IOException)
+        {
+            return false;
+        }
     }
 
     /// <summary>Also deletes the flows to stopping tasks, which still reply, but not for long.</summary>

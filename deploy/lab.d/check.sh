@@ -133,7 +133,7 @@ list_processes() {
 # An overlay network's namespace is looked at by list_overlays. The pool of volumes belongs to no task.
 list_mounts() {
     awk -v run="$node_run/" -v state="$node_state/" '
-        index($2, run "networks/") == 1 || $2 == state "volumes/.pool" { next }
+        index($2, run "networks/") == 1 || index($2, run "paths/") == 1 || $2 == state "volumes/.pool" { next }
         $2 == run "csi/volumes" { next }
         index($2, run) == 1 || index($2, state) == 1 { print "mount", $2, $3 }' /proc/self/mounts
 }

@@ -27,12 +27,20 @@ public sealed partial class NetworkDriver
     private readonly FirewallWatch _firewalls;
     private uint _lookedAtVersion;
 
+    /// <summary>Maintains the node's networks and probes its paths, until cancelled.</summary>
+    public Task RunAsync(CancellationToken ct)
+    {
+        // After a reboot, peers must hear that the tasks are gone, even if containerd is slow to tell the agent.
+        if (_namespaces.List().Count == 0) UseReadyTasks([]);
+        return Steps.RunTogetherAsync([RunMaintenanceAsync, FollowPathsAsync], ct);
+    }
+
     /// <summary>
     /// Runs until cancelled. Restores rules and forwarding that another program removed, and removes the rules of veth
     /// pairs that are gone. Detects when local programs start or stop listening on published ports, when bridged traffic
     /// starts to pass through netfilter, and when another firewall interferes. Also maintains the keys of encrypted networks.
     /// </summary>
-    public async Task RunAsync(CancellationToken ct)
+    private async Task RunMaintenanceAsync(CancellationToken ct)
     {
         TimeProvider time = _options.TimeProvider;
         for (Task due = Task.Delay(MaintenancePeriod, time, ct); ;)

@@ -45,6 +45,8 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
     private TaskBridge _bridge;
     private MeshInstaller _mesh;
     private IpvsSocket? _ipvs;
+
+    /// <summary>The managers' table, without the tasks that this node avoids.</summary>
     private NetworkTable _table = NetworkTable.Empty;
 
     /// <summary>
@@ -79,6 +81,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         _routed = new RoutedSubnets(options);
         _listeners = new ListenerWatch(logger);
         _firewalls = new Firewalls.FirewallWatch(logger);
+        _paths = new Paths.PathProber(Path.Combine(options.RunDirectory, "paths"), _routes, logger);
         (_bridge, _mesh) = MakeParts();
     }
 
@@ -144,6 +147,8 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         if (apart is not null && apart != _apart) LogApart(apart);
         _apart = apart;
         (_table, _isTold) = (WithPossibleIpv6(Underlay.WithinReach(table)), true);
+        _paths.UseTable(_table, FindUnderlay() ?? Underlay.Usual);
+        Decide();
         await ApplyLockedAsync(ct);
         return true;
     }, ct);
@@ -155,6 +160,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         await RemoveFastPathAsync();
         await RemoveOthersAsync([]);
         await _overlays.ApplyAsync(_table, null, ct);
+        await ConnectProbesAsync();
         await _bridges.ApplyAsync(_local = NetworkTable.Empty, null, ct);
         _mesh.Remove();
         _bridge.Remove();
@@ -171,6 +177,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
     {
         _fastPath?.Dispose();
         _naming.Dispose();
+        _paths.Dispose();
         _traffic.Dispose();
         _encryption.Dispose();
         _overlays.Dispose();
@@ -192,6 +199,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
     {
         _overlays.Forget();
         _naming.Forget();
+        _paths.Forget();
         _mesh.Forget();
         _listeners.Forget();
         _tunnels.Forget();
@@ -200,7 +208,8 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         GuardTunnels();
         IEnumerable<Func<Task>> attaching =
             wanted.OrderBy(request => request.TaskId).Select(request => (Func<Task>)(() => AttachLockedAsync(request, ct)));
-        await Steps.DoAllAsync([() => EncryptAsync(ct), .. attaching, Steps.Of(ApplyMesh), () => ApplyFastPathAsync(checks: true)], ct);
+        await Steps.DoAllAsync(
+            [() => EncryptAsync(ct), ConnectProbesAsync, .. attaching, Steps.Of(ApplyMesh), () => ApplyFastPathAsync(checks: true)], ct);
     }
 
     private async Task ApplyLockedAsync(CancellationToken ct)
@@ -208,7 +217,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         if (!_table.Networks.IsEmpty) GuardTunnels(); // before there is one
         await Steps.DoAllAsync(
             [
-                () => EncryptAsync(ct), () => _overlays.ApplyAsync(_table, FindUnderlay(), ct), () => _naming.ApplyAsync(_table),
+                () => EncryptAsync(ct), ConnectProbesAsync, () => _overlays.ApplyAsync(_table, FindUnderlay(), ct), () => _naming.ApplyAsync(_table),
                 () => _mtus.ApplyAsync(_table, FindUnderlay()), Steps.Of(ApplyMesh), () => ApplyFastPathAsync(), Steps.Of(ReportEncryption),
             ],
             ct);

@@ -30,4 +30,14 @@ internal static class Steps
 
         first?.Throw();
     }
+
+    /// <summary>Runs endless loops. When one ends, the others are cancelled and awaited, so that its failure is seen.</summary>
+    public static async Task RunTogetherAsync(IEnumerable<Func<CancellationToken, Task>> loops, CancellationToken ct)
+    {
+        using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(ct);
+        Task[] running = [.. loops.Select(loop => loop(ending.Token))];
+        await Task.WhenAny(running);
+        await ending.CancelAsync();
+        await Task.WhenAll(running);
+    }
 }

@@ -47,6 +47,7 @@ internal static class Program
         ("encryption", EncryptionBenchmark.RunAsync),
         ("balancers", BalancerBenchmark.RunAsync),
         ("endpoints", EndpointBenchmark.RunAsync),
+        ("probes", ProbeBenchmark.RunAsync),
         ("answers", AnswerBenchmark.RunAsync),
         ("idle", IdleBenchmark.RunAsync),
         ("services", ServicesBenchmark.RunAsync),

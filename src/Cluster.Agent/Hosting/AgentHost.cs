@@ -194,6 +194,7 @@ public sealed partial class AgentHost(AgentHostOptions options)
             }
 
             _volumeAssignments = core.VolumeAssignments;
+            if (core.ReadyTasks is { } ready) options.UseReadyTasks?.Invoke(ready);
             await StoreAsync(file, changes, ct);
             options.Insight?.Timelines.Record(changes, effects);
             foreach (AgentEffect effect in effects)

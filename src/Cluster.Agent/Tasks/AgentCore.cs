@@ -70,6 +70,10 @@ public sealed class AgentCore
     public IEnumerable<(TaskAssignment Task, TaskStatus Status)> Statuses =>
         _store.All.Where(task => task.Assignment is not null).Select(task => (task.Assignment!, task.Status));
 
+    /// <summary>The tasks that can take new connections. Null until the machine's containers are known.</summary>
+    public IReadOnlyList<TaskId>? ReadyTasks =>
+        _machine.IsAdopted ? [.. _store.All.Where(static task => task.Status.IsReady && !task.IsEnding).Select(static task => task.Id)] : null;
+
     /// <summary>
     /// Every task on this node is terminal, the managers have acknowledged that, and no volume is half moved.
     /// </summary>

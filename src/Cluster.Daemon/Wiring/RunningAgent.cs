@@ -89,6 +89,7 @@ internal sealed class RunningAgent : IAgentRole
             Networks = containers.NetworksOfCluster,
             Others = containers,
             Proxy = network.Proxy,
+            UseReadyTasks = network.UseReadyTasks,
             OpenSocketAsync = network.OpenSocketAsync,
             Csi = _csi,
             Insight = new Agent.Insight.NodeInsight(

@@ -21,6 +21,7 @@ public static class IdleBenchmark
         await output.WriteLineAsync(Header);
         await MeasureClusterAsync(["m1", "w1"], output, ct);
         await MeasureClusterAsync(["m1", "m2", "m3", "w1"], output, ct);
+        await Networks.ProbeBenchmark.RunAsync(output, ct);
     }
 
     /// <summary>Waits until the node is idle, and returns its row of the table.</summary>

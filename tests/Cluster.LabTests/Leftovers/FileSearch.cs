@@ -18,6 +18,7 @@ internal sealed class FileSearch
         .. _mounts.Where(mount => IsBelow(mount[1], host.RunDirectory) || IsBelow(mount[1], host.StateDirectory))
             .Where(static mount => !mount[1].EndsWith("/volumes/.pool", StringComparison.Ordinal)) // it belongs to no task
             .Where(mount => mount[1] != host.RunDirectory + "/csi/volumes")
+            .Where(mount => !IsBelow(mount[1], host.RunDirectory + "/paths"))
             .Where(mount => !IsBelow(mount[1], host.RunDirectory + "/networks")).Select(mount => $"mount {mount[1]} {mount[2]}"),
 
         // The directory of the node's own containers is the system's.

@@ -53,6 +53,7 @@ internal static partial class DriverContract
             [nameof(A_client_port_that_led_to_a_removed_task_leads_to_another)] = A_client_port_that_led_to_a_removed_task_leads_to_another,
             [nameof(Deleting_a_flow_spares_its_successor)] = Deleting_a_flow_spares_its_successor,
             [nameof(Quiet_connections_last)] = Quiet_connections_last,
+            [nameof(PathContract.Traffic_avoids_broken_paths_and_failed_tasks)] = PathContract.Traffic_avoids_broken_paths_and_failed_tasks,
             [nameof(Encrypted_networks_show_nothing_beside)] = Encrypted_networks_show_nothing_beside,
             [nameof(Encrypted_networks_take_nothing_in_clear)] = Encrypted_networks_take_nothing_in_clear,
             [nameof(TrafficEncryptionContract.All_traffic_is_encrypted_without_a_gap)] =

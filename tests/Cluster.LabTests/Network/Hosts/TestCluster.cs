@@ -129,6 +129,12 @@ internal sealed class TestCluster : IAsyncDisposable
         return task;
     }
 
+    /// <summary>Lets the nodes probe each other, as daemons do. All tasks are ready.</summary>
+    public async Task StartProbingAsync()
+    {
+        foreach (TestNode node in Nodes) await node.StartProbingAsync([.. _tasks.Where(task => task.NodeId == node.Id).Select(task => task.Id)]);
+    }
+
     public void SetActive(TaskEndpoint task, bool isActive)
     {
         int at = _tasks.FindIndex(known => known.Id == task.Id);
@@ -162,6 +168,7 @@ internal sealed class TestCluster : IAsyncDisposable
             {
                 TunnelKeys = KnowsKeys ? node.Plane.TunnelKeysOf(node.Id) : [],
                 Encryption = Encryption,
+                AnswersProbes = true,
             }).ToValueList(),
         };
         return Task.WhenAll(Nodes.Select(node => node.ApplyAsync(Table)));

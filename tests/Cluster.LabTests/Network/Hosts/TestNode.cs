@@ -21,6 +21,7 @@ internal sealed class TestNode : TestHost
 
     private readonly List<IDisposable> _programs = [];
     private readonly Dictionary<TaskId, SafeFileHandle> _places = [];
+    private (Task Loop, CancellationTokenSource Stop)? _probing;
 
     private TestNode(string name, NamespaceThread thread, NodeId id, NetworkOptions options)
         : base(name, thread) => (Id, Options) = (id, options);
@@ -62,13 +63,29 @@ internal sealed class TestNode : TestHost
     }
 
     /// <summary>As if the daemon was started anew.</summary>
-    public Task RestartAsync(NetworkOptions? options = null) => Thread.RunAsync(() =>
+    public Task RestartAsync(NetworkOptions? options = null) => Thread.RunAsync(async () =>
     {
+        await StopProbingAsync();
         Options = options ?? Options;
         Plane?.Dispose();
         Plane = new NetworkDriver(Options, NullLogger<NetworkDriver>.Instance);
-        return Task.CompletedTask;
     });
+
+    public Task StartProbingAsync(IReadOnlyList<TaskId> ready) => Thread.RunAsync(() =>
+    {
+        Plane.UseReadyTasks(ready);
+        CancellationTokenSource stop = new();
+        _probing = (Plane.FollowPathsAsync(stop.Token), stop);
+    });
+
+    private async Task StopProbingAsync()
+    {
+        if (_probing is not { } probing) return;
+        _probing = null;
+        await probing.Stop.CancelAsync();
+        await Task.WhenAny(probing.Loop);
+        probing.Stop.Dispose();
+    }
 
     public Task ApplyAsync(NetworkTable table) =>
         Thread.RunAsync(() => Plane.ApplyAsync(table with { NodeAddress = NodeAddress }, CancellationToken.None));
@@ -114,6 +131,7 @@ internal sealed class TestNode : TestHost
         StopPrograms();
         await Thread.RunAsync(async () =>
         {
+            await StopProbingAsync();
             await Plane.DestroyAsync(CancellationToken.None);
             Plane.Dispose();
         });

@@ -1,0 +1,165 @@
+using Cluster.Agent.Networking;
+using Cluster.Model.Addresses;
+using Cluster.Model.Paths;
+
+namespace Cluster.Agent.Paths;
+
+/// <summary>
+/// Probes a node's data paths, and decides from the results where its traffic goes. Deterministic, and used by one
+/// thread at a time. Its only clock is <see cref="Tick"/>, so a node that is too busy to look at the answers blames
+/// nobody.
+/// </summary>
+/// <param name="token">A random number, which only the probed nodes learn.</param>
+/// <param name="send">Sends probes and reports.</param>
+public sealed class PathMonitor(ulong token, PathSender send)
+{
+    public const int TicksPerSecond = 4;
+
+    /// <summary>So many paths in doubt get further probes in one tick.</summary>
+    private const int MaxDoubts = 32;
+
+    private readonly ReadyTaskReporter _own = new();
+    private OrderedDictionary<PathKey, ProbedPath> _paths = [];
+    private NetworkTable _table = NetworkTable.Empty;
+    private PathMtus _mtus;
+
+    /// <summary>The number of the next tick.</summary>
+    private long _now = 1;
+    private bool _hasNews;
+
+    /// <summary>The verdict on each path.</summary>
+    public ValueList<PeerPath> Peers =>
+        [
+            .. from path in _paths
+            from node in path.Value.Nodes
+            select new PeerPath(node.Id, node.Address, path.Value.Verdict.State)
+            {
+                IsOfEncryptedNetworks = path.Key.IsEncrypted,
+                LossPercent =
+                    path.Value.Verdict.State == PathState.Unreachable ? 100 : path.Value.Verdict.Small.LossPercent,
+                Mtu = _mtus.Physical,
+            },
+        ];
+
+    /// <summary>Takes the managers' table.</summary>
+    public void UseTable(NetworkTable table, PathMtus mtus)
+    {
+        if (table.NodeAddress != _table.NodeAddress)
+            _paths.Clear();
+        _table = table;
+        _mtus = mtus;
+        ILookup<NetworkAddress, NodeEndpoint> nodes = table.Nodes.ToLookup(static node => node.Address);
+        OrderedDictionary<PathKey, ProbedPath> paths = [];
+        foreach ((PathKey key, List<TaskId> tasks) in ProbeTargets.In(table))
+        {
+            // A machine that has joined again has two nodes, and nothing says whose version and key it has.
+            NodeEndpoint[] there = [.. nodes[key.Peer]];
+            bool isAmbiguous = there.Length > 1 || nodes[table.NodeAddress].Skip(1).Any();
+            bool answers = there.Length > 0 && there.All(static node => node.AnswersProbes);
+            answers &= !(key.IsEncrypted && isAmbiguous);
+            if (!_paths.TryGetValue(key, out ProbedPath? path) || path.Answers != answers)
+                path = new ProbedPath(answers, new PathVerdict(_now), new PeerTasks());
+            path.Nodes = there;
+            path.Tasks.UseListed(tasks, _now);
+            paths.Add(key, path);
+        }
+
+        _paths = paths;
+    }
+
+    /// <summary>Takes this node's ready tasks. The managers must not hear of a new one before this call.</summary>
+    /// <returns>Whether <see cref="Decide"/> may have another result now.</returns>
+    public bool UseReadyTasks(IReadOnlyCollection<TaskId> tasks) => _own.Use(tasks);
+
+    public void Receive(PathKey from, PathMessage message)
+    {
+        if (message.Kind == PathMessageKind.Probe)
+        {
+            _own.Probed(from, message, _mtus);
+            return;
+        }
+
+        if (message.Token != token || !_paths.TryGetValue(from, out ProbedPath? path))
+            return;
+        if (message.Kind == PathMessageKind.Report)
+            _hasNews |= path.Tasks.UseReport(message);
+        else
+            (message.FullSize > 0 ? path.Verdict.Full : path.Verdict.Small).Answered(message.Tick, _now);
+    }
+
+    /// <summary>Judges and probes the paths. Call it after passing all waiting messages to <see cref="Receive"/>.</summary>
+    /// <returns>Whether <see cref="Decide"/> may have another result now.</returns>
+    public bool Tick()
+    {
+        _own.Send(_mtus, send);
+        ProbeSchedule schedule = ProbeSchedule.For(_table.Nodes.Count, _mtus.Physical);
+        bool hasNews = _hasNews;
+        int doubts = 0;
+        foreach ((PathKey key, ProbedPath path) in _paths)
+        {
+            if (!path.Answers)
+                continue;
+            hasNews |= path.Verdict.Update(_now);
+            long time = schedule.IsSpread ? _now + OffsetOf(key) : _now;
+            bool isUrgent = path.Verdict.IsInDoubt(_now) && doubts++ < MaxDoubts;
+            if (isUrgent || time % schedule.SmallTicks == 0)
+                Probe(key, path, withFullSize: time % schedule.FullTicks == 0);
+        }
+
+        _now++;
+        _hasNews = false;
+        return hasNews;
+    }
+
+    /// <summary>Returns the managers' table without the tasks to avoid, and the services that the node is cut off from.</summary>
+    public (NetworkTable Table, ValueList<ServiceId> CutOff) Decide() => EndpointFilter.Apply(_table, ReachOf);
+
+    private uint OffsetOf(PathKey key) =>
+        unchecked((uint)((((ulong)key.Peer.Value ^ token) * 0x9e3779b97f4a7c15) >> 32));
+
+    private void Probe(PathKey key, ProbedPath path, bool withFullSize)
+    {
+        PathMessage probe = new(PathMessageKind.Probe, token, _now, path.Tasks.Digest, FullSize: 0);
+        if (send(key, probe))
+            path.Verdict.Small.Sent(_now);
+
+        // TCP agrees on the smaller MTU of two nodes, so the path need not carry more.
+        int size = Math.Min(_mtus.Of(key), path.Tasks.Mtu);
+        bool isDue = withFullSize || path.Verdict.Full.IsOverdue(_now);
+        if (isDue && size > 0 && send(key, probe with { FullSize = size }))
+            path.Verdict.Full.Sent(_now);
+    }
+
+    private TaskReach ReachOf(TaskEndpoint task)
+    {
+        if (task.NodeAddress == _table.NodeAddress)
+            return _own.HasFailed(task.Id) ? TaskReach.Failed : TaskReach.Good;
+
+        TaskReach? plain = _paths.GetValueOrDefault(new(task.NodeAddress, IsEncrypted: false))?.ReachOf(task.Id);
+        TaskReach? encrypted = _paths.GetValueOrDefault(new(task.NodeAddress, IsEncrypted: true))?.ReachOf(task.Id);
+        TaskReach? worse = encrypted > plain ? encrypted : plain;
+        return worse ?? encrypted ?? TaskReach.Unknown;
+    }
+
+    private sealed record ProbedPath(bool Answers, PathVerdict Verdict, PeerTasks Tasks)
+    {
+        public NodeEndpoint[] Nodes { get; set; } = [];
+
+        /// <summary>Returns null if traffic to the task does not take this path.</summary>
+        public TaskReach? ReachOf(TaskId task)
+        {
+            if (!Tasks.IsListed(task))
+                return null;
+            TaskReach ofPath = Verdict switch
+            {
+                { IsRecovering: true } => TaskReach.Recovering,
+                { State: PathState.Healthy } => TaskReach.Good,
+                { State: PathState.Lossy } => TaskReach.Lossy,
+                { State: PathState.DropsLargePackets } => TaskReach.SmallPacketsOnly,
+                { State: PathState.Unreachable } => TaskReach.Unreachable,
+                _ => TaskReach.Unknown,
+            };
+            return Tasks.HasFailed(task) && ofPath < TaskReach.Failed ? TaskReach.Failed : ofPath;
+        }
+    }
+}

@@ -1,0 +1,57 @@
+using Cluster.Agent.Networking;
+using Cluster.Model.Addresses;
+
+namespace Cluster.Agent.Paths;
+
+/// <summary>Finds the paths that a node's traffic takes. Pure.</summary>
+internal static class ProbeTargets
+{
+    /// <summary>Nodes that are probed even without a task. They show whether a fault is at this end or the other.</summary>
+    private const int Witnesses = 15;
+
+    /// <summary>Returns each path with the tasks behind it that may get connections.</summary>
+    public static OrderedDictionary<PathKey, List<TaskId>> In(NetworkTable table)
+    {
+        OrderedDictionary<PathKey, List<TaskId>> targets = [];
+        Dictionary<NetworkId, bool> encryption = table.Networks.ToDictionary(
+            static network => network.Id,
+            static network => network.IsEncrypted
+        );
+        foreach (TaskEndpoint task in table.Tasks)
+        {
+            if (!EndpointFilter.IsCandidate(task) || !IsPeer(task.NodeAddress, table))
+                continue;
+            foreach (AttachedAddress address in task.Addresses)
+            {
+                if (!encryption.TryGetValue(address.NetworkId, out bool isEncrypted))
+                    continue;
+                PathKey path = new(task.NodeAddress, isEncrypted);
+                if (!targets.TryGetValue(path, out List<TaskId>? tasks))
+                    targets.Add(path, [task.Id]);
+                else if (tasks[^1] != task.Id)
+                    tasks.Add(task.Id);
+            }
+        }
+
+        // Without the ingress network, a node that runs no task has no tunnel.
+        if (table.Networks.Any(static network => network.IsIngress))
+        {
+            foreach (NetworkAddress witness in NextNodes(table).Take(Witnesses))
+                targets.TryAdd(new PathKey(witness, IsEncrypted: false), []);
+        }
+
+        return targets;
+    }
+
+    /// <summary>The nodes form a ring, so that each is the witness of equally many.</summary>
+    private static IEnumerable<NetworkAddress> NextNodes(NetworkTable table)
+    {
+        IEnumerable<NetworkAddress> all = table.Nodes.Select(static node => node.Address);
+        return all.SkipWhile(address => address != table.NodeAddress)
+            .Concat(all)
+            .Where(address => IsPeer(address, table));
+    }
+
+    private static bool IsPeer(NetworkAddress address, NetworkTable table) =>
+        address.IsV4 && address != table.NodeAddress;
+}

@@ -57,6 +57,7 @@ internal static class Program
         ("logs", LogSearchBenchmark.RunAsync),
         ("volumes", VolumeBenchmark.RunAsync),
         ("failover", FailoverBenchmark.RunAsync),
+        ("outages", Outages.OutageBenchmark.RunAsync),
         ("clone", Clones.CloneBenchmark.RunAsync),
         ("restore", RestoreBenchmark.RunAsync),
     ];

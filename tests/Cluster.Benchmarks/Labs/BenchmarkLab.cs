@@ -11,7 +11,7 @@ internal sealed class BenchmarkLab : IAsyncDisposable
 {
     private const string ClusterScript = "deploy/lab", SwarmScript = "tests/Cluster.Benchmarks/Swarm/swarm-lab";
 
-    private static readonly string Name = Environment.GetEnvironmentVariable("LAB_NAME") ?? "benchmark";
+    public static readonly string Name = Environment.GetEnvironmentVariable("LAB_NAME") ?? "benchmark";
 
     private readonly string _script;
 

@@ -27,12 +27,12 @@ public sealed partial class NetworkDriver
     private readonly FirewallWatch _firewalls;
     private uint _lookedAtVersion;
 
-    /// <summary>Maintains the node's networks and probes its paths, until cancelled.</summary>
+    /// <summary>Maintains the node's networks, probes its paths and resets dead connections, until cancelled.</summary>
     public Task RunAsync(CancellationToken ct)
     {
         // After a reboot, peers must hear that the tasks are gone, even if containerd is slow to tell the agent.
         if (_namespaces.List().Count == 0) UseReadyTasks([]);
-        return Steps.RunTogetherAsync([RunMaintenanceAsync, FollowPathsAsync], ct);
+        return Steps.RunTogetherAsync([RunMaintenanceAsync, FollowPathsAsync, RunResetsAsync], ct);
     }
 
     /// <summary>
@@ -78,6 +78,14 @@ public sealed partial class NetworkDriver
                 Steps.Of(WatchOverlaps), () => ApplyFastPathAsync(checks: true),
             ],
             ct);
+        return true;
+    }, ct);
+
+    internal Task RunResetsAsync(CancellationToken ct) => _resets.RunAsync(TickResetsAsync, _options.TimeProvider, ct);
+
+    internal Task TickResetsAsync(CancellationToken ct) => LockedAsync("reset connections to replaced tasks", async () =>
+    {
+        await _resets.TickAsync();
         return true;
     }, ct);
 

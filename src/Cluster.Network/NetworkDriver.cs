@@ -40,6 +40,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
     private readonly TrafficTunnel _traffic;
     private readonly EncryptionReporter _reporter;
     private readonly InterfaceMtus _mtus;
+    private readonly Resets.ConnectionResets _resets;
     private readonly ILogger<NetworkDriver> _logger;
     private NetworkOptions _options;
     private TaskBridge _bridge;
@@ -80,6 +81,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         _naming = new ServiceDiscovery(_namespaces, (INameServer?)options.NameServer ?? new InProcessNameServer(options, logger));
         _routed = new RoutedSubnets(options);
         _listeners = new ListenerWatch(logger);
+        _resets = new Resets.ConnectionResets(_namespaces, _routes, () => _fastPath, logger);
         _firewalls = new Firewalls.FirewallWatch(logger);
         _paths = new Paths.PathProber(Path.Combine(options.RunDirectory, "paths"), _routes, logger);
         (_bridge, _mesh) = MakeParts();
@@ -143,6 +145,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
 
     public Task ApplyAsync(NetworkTable table, CancellationToken ct) => LockedAsync("apply the network configuration of the managers", async () =>
     {
+        await _resets.FollowAsync(table);
         string? apart = table.Nodes.Count > 1 ? Underlay.WhyApart(table.NodeAddress) : null;
         if (apart is not null && apart != _apart) LogApart(apart);
         _apart = apart;
@@ -158,6 +161,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
     {
         (_table, _isTold) = (NetworkTable.Empty, true);
         await RemoveFastPathAsync();
+        await _resets.FollowAsync(NetworkTable.Empty);
         await RemoveOthersAsync([]);
         await _overlays.ApplyAsync(_table, null, ct);
         await ConnectProbesAsync();

@@ -27,6 +27,11 @@ internal sealed class BpfMap : IDisposable
 
     public BpfRow? Find(BpfRow key) => Interop.FindInBpfMap(_file, key);
 
+    public List<(BpfRow Key, BpfRow Value)> List() => Interop.ListBpfMap<BpfRow>(_file);
+
+    /// <summary>Deletes a row that a program has written.</summary>
+    public void Delete(BpfRow key) => Interop.DeleteInBpfMap(_file, key);
+
     /// <summary>Writes the rows that differ from those written before, and deletes the others.</summary>
     public void Replace(IReadOnlyDictionary<BpfRow, BpfRow> rows)
     {

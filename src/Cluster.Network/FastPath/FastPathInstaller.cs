@@ -3,6 +3,7 @@ using Cluster.Network.Bpf;
 using Cluster.Network.Bridge;
 using Cluster.Network.Namespaces;
 using Cluster.Network.Overlay;
+using Cluster.Network.Resets;
 using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Network.FastPath;
@@ -78,6 +79,18 @@ internal sealed class FastPathInstaller : IDisposable
         if (!_isAttached || (checks && _routes.FindFilter(Uplink.Device) is null)) _routes.SetFilter(Uplink.Device, _arrival, _maps.FilterName);
         _isAttached = true;
         return obstacles;
+    }
+
+    /// <summary>Returns the open connections to these tasks and forgets them, so that their packets take the usual path.</summary>
+    /// <param name="tasks">Their ingress addresses.</param>
+    public List<Connection> TakeConnections(IReadOnlyCollection<IPAddress> tasks)
+    {
+        if (tasks.Count == 0) return [];
+        HashSet<int> names = [.. tasks.Select(BpfRow.Address)];
+        List<BpfRow> keys = [.. _maps.Established.List().Where(row => names.Contains(row.Value.First)).Select(static row => row.Key)];
+        keys.ForEach(_maps.Established.Delete);
+        return keys.ConvertAll(key => new Connection(
+            new IPEndPoint((uint)key.First, BpfRow.Short(key.Second)), new IPEndPoint(Uplink.Address, BpfRow.Short(key.Third))));
     }
 
     public void Dispose()

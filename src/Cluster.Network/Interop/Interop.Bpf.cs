@@ -16,6 +16,7 @@ internal static unsafe partial class Interop
         LoadProgram = 5,
         OpenMap = 14,
         Describe = 15,
+        ReadBatch = 24,
     }
 
     public static SafeFileHandle CreateBpfMap(int type, int keyBytes, int valueBytes, int capacity, int flags) =>
@@ -35,6 +36,26 @@ internal static unsafe partial class Interop
         T value = default;
         if (CallBpf(BpfCommand.Find, map.DangerousGetHandle(), (long)&key, (long)&value) == 0) return value;
         return Marshal.GetLastPInvokeError() == NetlinkException.NoSuchFile ? null : throw Failure("read a BPF map");
+    }
+
+    /// <summary>Reads a hash table bucket by bucket. A walk from key to key would start anew whenever a program deletes its key.</summary>
+    public static List<(T Key, T Value)> ListBpfMap<T>(SafeFileHandle map) where T : unmanaged
+    {
+        const int batch = 256, countWord = 4;
+        T* keys = stackalloc T[batch];
+        T* values = stackalloc T[batch];
+        long bucket = 0;
+        long[] request = [(long)&bucket, (long)&bucket, (long)keys, (long)values, 0];
+        List<(T, T)> rows = [];
+        for (bool isLast = false; !isLast;)
+        {
+            request[countWord] = Pair(batch, (int)map.DangerousGetHandle());
+            isLast = CallBpf(BpfCommand.ReadBatch, request.AsSpan()) < 0;
+            if (isLast && Marshal.GetLastPInvokeError() != NetlinkException.NoSuchFile) throw Failure("list a BPF map");
+            for (int row = 0; row < (int)request[countWord]; row++) rows.Add((keys[row], values[row]));
+        }
+
+        return rows;
     }
 
     public static void SetInBpfMap<T>(SafeFileHandle map, T key, T value) where T : unmanaged

@@ -21,6 +21,15 @@ internal sealed record Flow(
     /// <summary>Whether a TCP connection is in TIME_WAIT, so that a new one from the same port gets a new flow.</summary>
     public bool HasEnded { get; init; }
 
+    /// <summary>The source of the first packet.</summary>
+    public required IPEndPoint Client { get; init; }
+
+    /// <summary>Whether this is a TCP connection that the server has not closed.</summary>
+    public bool AwaitsServer { get; init; }
+
+    /// <summary>Whether this is a TCP connection that the client has not closed.</summary>
+    public bool AwaitsClient { get; init; }
+
     public bool IsTranslated => !Destination.Equals(AnswersFrom);
 }
 

@@ -18,8 +18,9 @@ internal static class FlowMessages
     private const ushort ReplyFlags = 2; // CTA_FILTER_REPLY_FLAGS
     private const int BySource = 1; // CTA_FILTER_F_CTA_IP_SRC
     private const ushort Entries = 1; // CTA_STATS_GLOBAL_ENTRIES
-    private const ushort TcpInfo = 1, TcpState = 1; // CTA_PROTOINFO_TCP, CTA_PROTOINFO_TCP_STATE
-    private const byte TimeWait = 7; // TCP_CONNTRACK_TIME_WAIT
+    private const ushort TcpInfo = 1, TcpState = 1, ClientFlags = 4, ServerFlags = 5; // CTA_PROTOINFO_TCP, CTA_PROTOINFO_TCP_*
+    private const byte Established = 3, FinWait = 4, CloseWait = 5, LastAck = 6, TimeWait = 7; // TCP_CONNTRACK_*
+    private const byte ClosedFirst = 4; // IP_CT_TCP_FLAG_CLOSE_INIT
     private const int SeenReply = 2, Confirmed = 8; // IPS_*
     private const ushort TupleAddresses = 1, TupleProtocol = 2, ProtocolNumber = 1, SourcePort = 2, DestinationPort = 3, Nested = 0x8000;
 
@@ -66,11 +67,13 @@ internal static class FlowMessages
         ReadOnlySpan<byte> original = NetlinkReader.Attribute(payload, HeaderBytes, OriginalTuple),
             reply = NetlinkReader.Attribute(payload, HeaderBytes, ReplyTuple);
         ReadOnlySpan<byte> destination = NetlinkReader.Attribute(NetlinkReader.Attribute(original, 0, TupleAddresses), 0, target);
+        ReadOnlySpan<byte> client = NetlinkReader.Attribute(NetlinkReader.Attribute(original, 0, TupleAddresses), 0, source);
         ReadOnlySpan<byte> answersFrom = NetlinkReader.Attribute(NetlinkReader.Attribute(reply, 0, TupleAddresses), 0, source);
         ReadOnlySpan<byte> transport = NetlinkReader.Attribute(original, 0, TupleProtocol);
         ReadOnlySpan<byte> protocol = NetlinkReader.Attribute(transport, 0, ProtocolNumber);
         ReadOnlySpan<byte> status = NetlinkReader.Attribute(payload, HeaderBytes, Status);
-        if (destination.Length != addressBytes || answersFrom.Length != addressBytes || protocol.Length != 1) return null;
+        if (client.Length != addressBytes || destination.Length != addressBytes || answersFrom.Length != addressBytes || protocol.Length != 1)
+            return null;
         bool isAnswered = status.Length == 4 && (BinaryPrimitives.ReadInt32BigEndian(status) & SeenReply) != 0;
         FlowKey key = new(payload[0], original.ToArray(), reply.ToArray(), NetlinkReader.Attribute(payload, HeaderBytes, Zone).ToArray());
         ReadOnlySpan<byte> tcp = NetlinkReader.Attribute(NetlinkReader.Attribute(payload, HeaderBytes, ProtocolInfo), 0, TcpInfo);
@@ -79,8 +82,20 @@ internal static class FlowMessages
             new IPAddress(answersFrom), PortOf(NetlinkReader.Attribute(reply, 0, TupleProtocol), SourcePort), isAnswered, key)
         {
             HasEnded = NetlinkReader.Attribute(tcp, 0, TcpState) is [TimeWait],
+            Client = new IPEndPoint(new IPAddress(client), PortOf(transport, SourcePort)),
+            AwaitsServer = IsOpenAt(tcp, ServerFlags),
+            AwaitsClient = IsOpenAt(tcp, ClientFlags),
         };
     }
+
+    private static bool IsOpenAt(ReadOnlySpan<byte> tcp, ushort end) => NetlinkReader.Attribute(tcp, 0, TcpState) switch
+    {
+        [Established] => true,
+
+        // Conntrack takes a repeated FIN for that of the other end. After a real one, LastAck lasts only a round trip.
+        [FinWait or CloseWait or LastAck] => NetlinkReader.Attribute(tcp, 0, end) is [var flags, ..] && (flags & ClosedFirst) == 0,
+        _ => false,
+    };
 
     private static int PortOf(ReadOnlySpan<byte> transport, ushort which)
     {

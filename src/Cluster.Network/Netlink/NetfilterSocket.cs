@@ -46,7 +46,7 @@ internal sealed class NetfilterSocket() : NetlinkSocket(NetlinkProtocol.Netfilte
         // The kernel has one flow table for all namespaces, and scans all of it for each request.
         if (!HasFlows) return;
         byte[] request = hasDatagrams ? FlowMessages.List(NextSequence()) : FlowMessages.ListUnanswered(NextSequence());
-        foreach (Flow flow in List("list flows", request, FlowMessages.Listed, FlowMessages.Parse).Where(flow => flow.IsStuck && isGone(flow)))
+        foreach (Flow flow in ListFlows(request).Where(flow => flow.IsStuck && isGone(flow)))
         {
             if (flow.Protocol == PortProtocol.Udp || TryCancelHandshake(flow))
                 Change("delete a flow", FlowMessages.Delete(NextSequence(), flow.Key), NetlinkException.NoSuchFile);
@@ -61,26 +61,24 @@ internal sealed class NetfilterSocket() : NetlinkSocket(NetlinkProtocol.Netfilte
     /// <param name="ipv6">The subnet of their IPv6 addresses.</param>
     public void ForgetRemovedTasks(IReadOnlyCollection<IPAddress> tasks, Subnet ipv6)
     {
-        if (tasks.Count == 0 || !HasFlows) return;
-        HashSet<IPAddress> removed = [.. tasks, .. tasks.Select(task => ipv6.AddressOf(task))];
-        if (tasks.Count > MaxFilteredLists)
-        {
-            ForgetListed(FlowMessages.List(NextSequence()));
-            return;
-        }
+        foreach (Flow flow in ListAnsweredBy(tasks, ipv6).Where(static flow => flow is { IsTranslated: true, HasEnded: false }))
+            DeleteUnlessReplaced(flow);
+    }
 
-        foreach (IPAddress task in tasks) ForgetListed(FlowMessages.ListAnsweredBy(NextSequence(), task));
+    public IReadOnlyList<Flow> ListFlows() => HasFlows ? ListFlows(FlowMessages.List(NextSequence())) : [];
+
+    /// <param name="tasks">The IPv4 addresses of the tasks.</param>
+    /// <param name="ipv6">The subnet of their IPv6 addresses.</param>
+    public List<Flow> ListAnsweredBy(IReadOnlyCollection<IPAddress> tasks, Subnet ipv6)
+    {
+        if (tasks.Count == 0 || !HasFlows) return [];
+        HashSet<IPAddress> servers = [.. tasks, .. tasks.Select(task => ipv6.AddressOf(task))];
 
         // Some kernels invert the filter for IPv6 addresses.
-        ForgetListed(FlowMessages.ListIpv6(NextSequence()));
-
-        void ForgetListed(byte[] request)
-        {
-            foreach (Flow flow in List("list flows", request, FlowMessages.Listed, FlowMessages.Parse))
-            {
-                if (flow is { IsTranslated: true, HasEnded: false } && removed.Contains(flow.AnswersFrom)) DeleteUnlessReplaced(flow);
-            }
-        }
+        IReadOnlyList<Flow> listed = tasks.Count > MaxFilteredLists ? ListFlows() : [
+            .. tasks.SelectMany(task => ListFlows(FlowMessages.ListAnsweredBy(NextSequence(), task))),
+            .. ListFlows(FlowMessages.ListIpv6(NextSequence()))];
+        return [.. listed.Where(flow => servers.Contains(flow.AnswersFrom))];
     }
 
     /// <summary>Deletes a listed flow. A busy client may have reused its port since, for a connection to another task.</summary>
@@ -103,4 +101,6 @@ internal sealed class NetfilterSocket() : NetlinkSocket(NetlinkProtocol.Netfilte
             return false;
         }
     }
+
+    private IReadOnlyList<Flow> ListFlows(byte[] request) => List("list flows", request, FlowMessages.Listed, FlowMessages.Parse);
 }

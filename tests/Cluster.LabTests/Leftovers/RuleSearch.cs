@@ -10,7 +10,7 @@ namespace Cluster.LabTests.Leftovers;
 internal static class RuleSearch
 {
     private static readonly string[] TablesOfTheNode =
-        ["cluster_nat", "cluster_mesh", "cluster_tunnels", "cluster_listeners", "cluster_encryption",
+        ["cluster_nat", "cluster_mesh", "cluster_tunnels", "cluster_listeners", "cluster_resets", "cluster_encryption",
             "cluster_traffic", "cluster_internal", "cluster_cables"];
 
     /// <param name="ruleset">As nftables writes it in JSON.</param>

@@ -54,6 +54,10 @@ internal static partial class DriverContract
             [nameof(Deleting_a_flow_spares_its_successor)] = Deleting_a_flow_spares_its_successor,
             [nameof(Quiet_connections_last)] = Quiet_connections_last,
             [nameof(PathContract.Traffic_avoids_broken_paths_and_failed_tasks)] = PathContract.Traffic_avoids_broken_paths_and_failed_tasks,
+            [nameof(Connections_to_a_replaced_task_are_reset)] = Connections_to_a_replaced_task_are_reset,
+            [nameof(Connections_to_a_task_that_left_during_a_restart_are_reset)] = Connections_to_a_task_that_left_during_a_restart_are_reset,
+            [nameof(Resets_spare_the_next_task_at_an_address)] = Resets_spare_the_next_task_at_an_address,
+            [nameof(Resets_spare_what_a_task_has_closed)] = Resets_spare_what_a_task_has_closed,
             [nameof(Encrypted_networks_show_nothing_beside)] = Encrypted_networks_show_nothing_beside,
             [nameof(Encrypted_networks_take_nothing_in_clear)] = Encrypted_networks_take_nothing_in_clear,
             [nameof(TrafficEncryptionContract.All_traffic_is_encrypted_without_a_gap)] =

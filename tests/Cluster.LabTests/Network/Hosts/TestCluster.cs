@@ -103,11 +103,11 @@ internal sealed class TestCluster : IAsyncDisposable
     /// <summary>
     /// With servers on <see cref="TargetPort"/> that are called like the node. The managers tell of it with the next <see cref="TellAsync"/>.
     /// </summary>
-    public async Task<TaskEndpoint> StartTaskAsync(ServiceEndpoint service, TestNode node, byte number)
+    public async Task<TaskEndpoint> StartTaskAsync(ServiceEndpoint service, TestNode node, byte number, TaskId? id = null)
     {
         TaskEndpoint task = new()
         {
-            Id = new TaskId(((UInt128)1 << 120) + number),
+            Id = id ?? new TaskId(((UInt128)1 << 120) + number),
             ServiceId = service.Id,
             Slot = number,
             NodeId = node.Id,
@@ -139,6 +139,14 @@ internal sealed class TestCluster : IAsyncDisposable
     {
         int at = _tasks.FindIndex(known => known.Id == task.Id);
         _tasks[at] = _tasks[at] with { TakesConnections = isActive };
+    }
+
+    /// <summary>As when the task's node is down.</summary>
+    public Task SetAbsenceAsync(TaskEndpoint task, EndpointAbsence absence)
+    {
+        int at = _tasks.FindIndex(known => known.Id == task.Id);
+        _tasks[at] = _tasks[at] with { TakesConnections = false, Absence = absence };
+        return TellAsync();
     }
 
     /// <summary>As when a task has ended: it is taken away on its node, and the managers tell nobody of it any more.</summary>

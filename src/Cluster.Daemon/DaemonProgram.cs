@@ -70,6 +70,7 @@ internal static partial class DaemonProgram
     private static async Task RunPartsAsync(DaemonOptions options, ILoggerFactory loggers, CancellationToken ct)
     {
         TimeProvider time = TimeProvider.System;
+        SystemdWatchdog? watchdog = SystemdWatchdog.TakeFromEnvironment(time, loggers.CreateLogger<SystemdWatchdog>());
         NodeOptions node = new()
         {
             StateDirectory = options.StateDirectory,
@@ -162,7 +163,8 @@ internal static partial class DaemonProgram
             Volumes = volumes,
         };
         using CancellationTokenSource ending = new(), last = new();
-        Task[] engines = [engine.RunAsync(last.Token), volumes.RunAsync(last.Token)];
+        Task feeding = watchdog?.RunAsync(roles.PingAsync, last.Token) ?? Task.Delay(Timeout.InfiniteTimeSpan, time, last.Token);
+        Task[] engines = [feeding, engine.RunAsync(last.Token), volumes.RunAsync(last.Token)];
         Task[] parts =
         [
             host.RunAsync(ending.Token), network.RunAsync(ending.Token), proxy.RunAsync(ending.Token), names.RunAsync(ending.Token),

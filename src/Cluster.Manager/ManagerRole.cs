@@ -100,6 +100,9 @@ public sealed partial class ManagerRole : IAsyncDisposable
         Problems.ProblemMetrics.Write(text, _problems.List(_control.Committed.Current));
     }
 
+    /// <summary>Completes when Raft's loop and the event loop have each taken a turn. It needs no leader. Safe on any thread.</summary>
+    public Task PingAsync(CancellationToken ct) => Task.WhenAll(_raft.AskAsync(static _ => true, ct), _control.AskAsync(static () => true, ct));
+
     /// <summary>
     /// Returns a certificate for this manager's other servers, whose clients check names and addresses. It contains the
     /// given addresses and those that the cluster knows for this node. Safe on any thread.

@@ -30,6 +30,7 @@ public sealed partial class AgentHost(AgentHostOptions options)
     private readonly Channel<LoopInput> _inputs = Channel.CreateBounded<LoopInput>(new BoundedChannelOptions(InputLimit) { SingleReader = true });
     private readonly FinalSyncRunner _finalSync = new(options);
     private volatile SessionRunner? _sessions;
+    private volatile bool _isStoring;
     private volatile IReadOnlyList<Model.Volumes.VolumeAssignment>? _volumeAssignments;
     private volatile bool _isMovingVolumes;
 
@@ -103,6 +104,17 @@ public sealed partial class AgentHost(AgentHostOptions options)
         TaskCompletionSource<IReadOnlyList<TaskId>> answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
         await _inputs.Writer.WriteAsync(new LoopInput.OwnedWanted(answer), ct);
         return await answer.Task.WaitAsync(ct);
+    }
+
+    /// <summary>Completes when the event loop has taken a turn, has not started yet, or waits for a slow or full disk.</summary>
+    public async Task PingAsync(CancellationToken ct)
+    {
+        Task? answer = null;
+        while (_sessions is not null && !_isStoring && answer is not { IsCompleted: true })
+        {
+            answer ??= ListOwnedAsync(ct);
+            await answer.WaitAsync(RetryPeriod, options.TimeProvider, ct).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
     }
 
     /// <summary>
@@ -195,7 +207,9 @@ public sealed partial class AgentHost(AgentHostOptions options)
 
             _volumeAssignments = core.VolumeAssignments;
             if (core.ReadyTasks is { } ready) options.UseReadyTasks?.Invoke(ready);
+            _isStoring = true;
             await StoreAsync(file, changes, ct);
+            _isStoring = false;
             options.Insight?.Timelines.Record(changes, effects);
             foreach (AgentEffect effect in effects)
             {

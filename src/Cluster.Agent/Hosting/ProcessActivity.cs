@@ -6,12 +6,15 @@ namespace Cluster.Agent.Hosting;
 /// <param name="IsStopped">Whether a signal such as SIGSTOP has stopped the process.</param>
 /// <param name="IsAsleep">Whether no thread runs, or waits for a processor, a disk or a debugger.</param>
 /// <param name="CpuTicks">The processor time that its threads have used.</param>
-internal readonly record struct ProcessActivity(bool IsStopped, bool IsAsleep, long CpuTicks)
+public readonly record struct ProcessActivity(bool IsStopped, bool IsAsleep, long CpuTicks)
 {
     // Positions among the fields that follow the command's name.
     private const int StateField = 0;
     private const int UserTimeField = 11;
     private const int SystemTimeField = 12;
+
+    /// <summary>Whether a thread is in an uninterruptible sleep, which is usually a wait for a disk.</summary>
+    public bool WaitsForDisk { get; init; }
 
     /// <summary>Counts as busy.</summary>
     public static ProcessActivity Unknown => default;
@@ -35,6 +38,7 @@ internal readonly record struct ProcessActivity(bool IsStopped, bool IsAsleep, l
     {
         bool isStopped = false;
         bool isAsleep = true;
+        bool waitsForDisk = false;
         long cpuTicks = 0;
         foreach (string stat in threads)
         {
@@ -47,10 +51,11 @@ internal readonly record struct ProcessActivity(bool IsStopped, bool IsAsleep, l
 
             isStopped |= fields[StateField] == "T";
             isAsleep &= fields[StateField] == "S";
+            waitsForDisk |= fields[StateField] == "D";
             cpuTicks += long.Parse(fields[UserTimeField], CultureInfo.InvariantCulture);
             cpuTicks += long.Parse(fields[SystemTimeField], CultureInfo.InvariantCulture);
         }
 
-        return new ProcessActivity(isStopped, isAsleep, cpuTicks);
+        return new ProcessActivity(isStopped, isAsleep, cpuTicks) { WaitsForDisk = waitsForDisk };
     }
 }

@@ -25,8 +25,8 @@ internal sealed partial class ContainerdSupervisor
     [LoggerMessage(LogLevel.Error, "clusterd cannot start '{Binary}': is containerd installed and on the PATH?")]
     private partial void LogCannotStart(Exception exception, string binary);
 
-    [LoggerMessage(LogLevel.Warning, "containerd (pid {Pid}) accepts connections, but has not responded for {Seconds} s: clusterd restarts it")]
-    private partial void LogHung(int pid, double seconds);
+    [LoggerMessage(LogLevel.Warning, "containerd (pid {Pid}) accepts connections, but does not respond: clusterd restarts it")]
+    private partial void LogHung(int pid);
 
     [LoggerMessage(LogLevel.Warning, "containerd does not respond on {Socket}: start it, or run clusterd without --containerd")]
     private partial void LogExternalSilent(string socket);

@@ -19,11 +19,11 @@ internal sealed partial class ContainerdSupervisor(
     ContainerEngineOptions options, ContainerdPaths paths, ContainerdClient client, TimeProvider timeProvider, ILogger<ContainerdSupervisor> logger)
 {
     private const long MaxLogBytes = 16 << 20;
-    private static readonly TimeSpan LookPeriod = TimeSpan.FromMinutes(1);
+    private const int LooksPerLogCheck = 30;
+    private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan FirstBackOff = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LongestBackOff = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan HealthyAfter = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(20);
@@ -110,7 +110,7 @@ internal sealed partial class ContainerdSupervisor(
         int pid = PeerProcess.Listening(paths.Socket);
         if (pid > 0)
         {
-            await EndAsync(pid, ct);
+            await EndAsync(pid, EndTimeout, ct);
             LogShutDown(pid);
         }
 
@@ -120,7 +120,7 @@ internal sealed partial class ContainerdSupervisor(
 
     private async Task<bool> EnsureAnswersAsync(CancellationToken ct)
     {
-        if (await AskVersionAsync(ct) is { } adopted)
+        if (await AskVersionAsync(FindOwnProcess(), ct) is { } adopted)
         {
             int pid = PeerProcess.Listening(paths.Socket);
             LogAdopted(adopted, paths.Socket, pid);
@@ -138,8 +138,8 @@ internal sealed partial class ContainerdSupervisor(
         int hung = PeerProcess.Listening(paths.Socket);
         if (hung > 0)
         {
-            LogHung(hung, AnswerTimeout.TotalSeconds);
-            await EndAsync(hung, ct);
+            LogHung(hung);
+            await EndAsync(hung, grace: TimeSpan.Zero, ct);
         }
 
         return await StartAsync(ct);
@@ -154,7 +154,7 @@ internal sealed partial class ContainerdSupervisor(
             long startedAt = timeProvider.GetTimestamp();
             for (bool isSlow = false; ;)
             {
-                if (File.Exists(paths.Socket) && await AskVersionAsync(ct) is { } version)
+                if (File.Exists(paths.Socket) && await AskVersionAsync(process.Id, ct) is { } version)
                 {
                     LogStarted(version, process.Id, timeProvider.GetElapsedTime(startedAt).TotalMilliseconds);
                     return true;
@@ -229,7 +229,7 @@ internal sealed partial class ContainerdSupervisor(
         int pid = PeerProcess.Listening(paths.Socket);
         if (pid <= 0) return;
         LogUpgrading(pid);
-        await EndAsync(pid, ct);
+        await EndAsync(pid, EndTimeout, ct);
     }
 
     /// <summary>
@@ -240,15 +240,17 @@ internal sealed partial class ContainerdSupervisor(
     {
         try
         {
+            int pid = FindOwnProcess();
             SubscribeRequest request = new();
             request.Filters.Add($"namespace=={client.Namespace},topic==\"/none\"");
             using AsyncServerStreamingCall<Envelope> events = client.Events.Subscribe(request, cancellationToken: ct);
             Task ended = events.ResponseStream.MoveNext(ct); // no event has this topic
+            long looks = 0;
             while (await Task.WhenAny(ended, Task.Delay(LookPeriod, timeProvider, ct)) != ended)
             {
                 ct.ThrowIfCancellationRequested();
-                CutLog();
-                if (await AskVersionAsync(ct) is null) return;
+                if (++looks % LooksPerLogCheck == 0) CutLog();
+                if (await AskVersionAsync(pid, ct) is null) return;
             }
 
             await ended;
@@ -263,20 +265,24 @@ internal sealed partial class ContainerdSupervisor(
         }
     }
 
-    private async Task<string?> AskVersionAsync(CancellationToken ct)
+    /// <summary>Returns 0 for an external containerd, which cannot be replaced and so gets the longest time to answer.</summary>
+    private int FindOwnProcess() => IsExternal ? 0 : PeerProcess.Listening(paths.Socket);
+
+    /// <summary>Returns null if containerd is gone or hangs.</summary>
+    private async Task<string?> AskVersionAsync(int pid, CancellationToken ct)
     {
         try
         {
-            return (await client.Version.VersionAsync(
-                new Empty(), deadline: timeProvider.GetUtcNow().UtcDateTime + AnswerTimeout, cancellationToken: ct)).Version;
+            return await new HangDetector(timeProvider).WatchAsync(
+                pid, async token => (await client.Version.VersionAsync(new Empty(), cancellationToken: token)).Version, ct);
         }
-        catch (RpcException) when (!ct.IsCancellationRequested)
+        catch (Exception e) when (!ct.IsCancellationRequested && e is RpcException or TimeoutException)
         {
             return null;
         }
     }
 
-    private async Task EndAsync(int pid, CancellationToken ct)
+    private async Task EndAsync(int pid, TimeSpan grace, CancellationToken ct)
     {
         const int sigTerm = 15, sigKill = 9;
         Interop.Kill(pid, sigTerm);
@@ -284,7 +290,7 @@ internal sealed partial class ContainerdSupervisor(
         bool isKilled = false;
         while (Directory.Exists($"/proc/{pid}") && !IsZombie(pid))
         {
-            if (!isKilled && timeProvider.GetElapsedTime(startedAt) > EndTimeout)
+            if (!isKilled && timeProvider.GetElapsedTime(startedAt) >= grace)
             {
                 isKilled = true;
                 Interop.Kill(pid, sigKill);

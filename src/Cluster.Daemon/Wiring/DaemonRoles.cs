@@ -102,6 +102,13 @@ internal sealed class DaemonRoles(
         Task.FromResult<IAgentRole>(_agent = new RunningAgent(
             settings, options, engine, volumeEngine, network, containers, checks, ForgetSecrets, version, timeProvider, loggers));
 
+    /// <summary>Ends when the event loops of the running roles have responded. A locked or starting node has none.</summary>
+    public async Task PingAsync(CancellationToken ct)
+    {
+        if (Manager is { } manager) await Task.WhenAny(manager.PingAsync(ct), manager.Completion);
+        if (Agent is { } agent) await Task.WhenAny(agent.PingAsync(ct), agent.Completion);
+    }
+
     public Task RemoveTasksAsync(CancellationToken ct)
     {
         network.Proxy?.UseSecrets([]);

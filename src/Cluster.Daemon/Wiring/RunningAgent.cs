@@ -165,6 +165,8 @@ internal sealed class RunningAgent : IAgentRole
 
     public Model.Encryption.NodeEncryption Encryption => _network.Encryption;
 
+    public Task PingAsync(CancellationToken ct) => _host.PingAsync(ct);
+
     public Task WriteMetricsAsync(MetricsText text, CancellationToken ct) => _host.WriteMetricsAsync(text, ct);
 
     public Task<IReadOnlyList<TaskId>> ListOwnedAsync(CancellationToken ct) => _host.ListOwnedAsync(ct);

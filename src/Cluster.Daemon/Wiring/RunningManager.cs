@@ -21,6 +21,8 @@ internal sealed class RunningManager(ManagerRole role) : IManagerRole
 
     public bool NeedsDataKey(ImmutableArray<byte> dataKey) => role.NeedsDataKey(dataKey);
 
+    public Task PingAsync(CancellationToken ct) => role.PingAsync(ct);
+
     public Task WriteMetricsAsync(MetricsText text, CancellationToken ct) => role.WriteMetricsAsync(text, ct);
 
     public Task<Result<SslStreamCertificateContext>> CertifyAsync(IReadOnlyCollection<string> addresses, CancellationToken ct) =>

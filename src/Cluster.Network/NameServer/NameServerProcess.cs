@@ -9,7 +9,7 @@ namespace Cluster.Network.NameServer;
 /// </summary>
 internal sealed class NameServerProcess(int id, NameServerConnection connection, TimeProvider time) : IDisposable
 {
-    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan StartPause = TimeSpan.FromMilliseconds(5);
 
     public int Id => id;
@@ -40,7 +40,7 @@ internal sealed class NameServerProcess(int id, NameServerConnection connection,
         directory.Create();
         using Process process = command.Start();
         long startedAt = time.GetTimestamp();
-        while (!process.HasExited && time.GetElapsedTime(startedAt) < AnswerTimeout)
+        while (!process.HasExited && time.GetElapsedTime(startedAt) < StartTimeout)
         {
             if (await TryConnectAsync(process.Id, directory, time, ct) is { } started)
             {
@@ -56,7 +56,7 @@ internal sealed class NameServerProcess(int id, NameServerConnection connection,
 
     /// <summary>Sends what has changed, and returns the warnings of the process.</summary>
     public Task<IReadOnlyList<string>> UpdateAsync(NameServerState state, CancellationToken ct) =>
-        KillIfSilentAsync(
+        KillIfHungAsync(
             async token =>
             {
                 await connection.SendUpdateAsync(state.Since(State), token);
@@ -86,7 +86,7 @@ internal sealed class NameServerProcess(int id, NameServerConnection connection,
         NameServerProcess process = new(id, connection, time);
         try
         {
-            NameServerUpdate all = await process.KillIfSilentAsync(connection.ReceiveUpdateAsync, ct);
+            NameServerUpdate all = await process.KillIfHungAsync(connection.ReceiveUpdateAsync, ct);
             process.Program = all.Program;
             process.State = NameServerState.Of(all);
             return process;
@@ -99,20 +99,18 @@ internal sealed class NameServerProcess(int id, NameServerConnection connection,
     }
 
     /// <summary>A process that hangs might later take queries from its successor.</summary>
-    private async Task<T> KillIfSilentAsync<T>(Func<CancellationToken, Task<T>> exchange, CancellationToken ct)
+    private async Task<T> KillIfHungAsync<T>(Func<CancellationToken, Task<T>> exchange, CancellationToken ct)
     {
-        using CancellationTokenSource timeout = new(AnswerTimeout, time);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, ct);
         try
         {
-            return await exchange(either.Token);
+            return await new HangDetector(time).WatchAsync(id, exchange, ct);
         }
-        catch (OperationCanceledException e) when (!ct.IsCancellationRequested)
+        catch (TimeoutException e)
         {
             // The connection is still open, so the id is still that of the name server.
             using Process process = Process.GetProcessById(id);
             process.Kill();
-            throw new IOException("it did not respond, and was killed", e);
+            throw new IOException($"{e.Message}, and was killed", e);
         }
     }
 }

@@ -16,7 +16,7 @@ public sealed partial class NameServerSupervisor(string runDirectory, string pro
     : INameServer
 {
     /// <summary>How often an idle name server is asked for its warnings, which also shows whether it hangs.</summary>
-    private static readonly TimeSpan CheckPeriod = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan CheckPeriod = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryPeriod = TimeSpan.FromSeconds(1);
 
     private readonly string _version = $"{program} {File.GetLastWriteTimeUtc(program).Ticks}";

@@ -55,6 +55,29 @@ public sealed class SupervisionTests(EngineFixture fixture)
     }
 
     [Fact]
+    public async Task Replaces_a_frozen_containerd_and_reports_the_container_that_crashed_meanwhile()
+    {
+        ContainerPlan plan = EngineFixture.Plan("sleep", "1000");
+        try
+        {
+            await fixture.Runtime.PrepareAsync(plan, Ct);
+            using Process container = Process.GetProcessById(await fixture.Runtime.StartAsync(plan.TaskId, Ct));
+            Task<ContainerExit> exit = fixture.Runtime.WaitAsync(plan.TaskId, Ct);
+            int containerd = PeerProcess.Listening(Socket);
+            (await Command.RunAsync("kill", ["-STOP", $"{containerd}"], Ct)).OrThrow();
+            container.Kill();
+            Assert.Equal(137, (await exit).ExitCode);
+            await Eventually.HoldsAsync(
+                "the frozen containerd is gone", Limit, _ => Task.FromResult(Directory.Exists($"/proc/{containerd}") ? "it exists" : null), Ct);
+            await fixture.Engine.WaitReadyAsync(Ct);
+        }
+        finally
+        {
+            await fixture.RemoveAsync(plan.TaskId);
+        }
+    }
+
+    [Fact]
     public Task A_container_whose_shim_was_killed_has_ended_and_can_be_removed() => LosesShimAsync(static (shim, _) =>
     {
         Process.GetProcessById(shim).Kill();

@@ -50,8 +50,12 @@ public sealed class NameServerTests(SmallLabFixture fixture, ITestOutputHelper o
                 await UpgradeAndReturnAsync(lab, load, ct);
             }
 
-            await KillNameServerAsync(lab, ct);
-            Assert.Equal([virtualIp], await NameQuery.AskAsync(inClient, "database"));
+            // A frozen name server is killed, and then replaced like one that has died.
+            foreach (string signal in (string[])["-STOP", "-KILL"])
+            {
+                await SignalNameServerAsync(lab, signal, ct);
+                Assert.Equal([virtualIp], await NameQuery.AskAsync(inClient, "database"));
+            }
 
             // The new name server learns of changes.
             ContainerRow later = await StartServiceAsync(lab, "later", "w2", ct);
@@ -111,11 +115,12 @@ public sealed class NameServerTests(SmallLabFixture fixture, ITestOutputHelper o
         Directory.Delete(copy, recursive: true);
     }
 
-    private static async Task KillNameServerAsync(Lab lab, CancellationToken ct)
+    private static async Task SignalNameServerAsync(Lab lab, string signal, CancellationToken ct)
     {
         int nameServer = NameServerOf(lab);
-        (await Command.RunAsync("kill", ["-KILL", $"{nameServer}"], ct)).OrThrow();
+        (await Command.RunAsync("kill", [signal, $"{nameServer}"], ct)).OrThrow();
         await HoldsAsync("the name server has exited", () => ProgramOf(nameServer) is null, ct);
+        await HoldsAsync("another name server is in charge", () => NameServerOf(lab) != nameServer, ct);
     }
 
     private static Task<ContainerRow> StartServiceAsync(Lab lab, string name, string host, CancellationToken ct)

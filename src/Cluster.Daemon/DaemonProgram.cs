@@ -161,6 +161,7 @@ internal static partial class DaemonProgram
         {
             Proxy = proxy,
             Volumes = volumes,
+            Network = network,
         };
         using CancellationTokenSource ending = new(), last = new();
         Task feeding = watchdog?.RunAsync(roles.PingAsync, last.Token) ?? Task.Delay(Timeout.InfiniteTimeSpan, time, last.Token);

@@ -27,6 +27,7 @@ internal static class PageQueries
         "task" => TaskAsync,
         "node" => NodeAsync,
         "network" => NetworkAsync,
+        "paths" => Nodes.PathMatrixQuery.ReadAsync,
         "alerts" => static (daemon, _, ct) => AlertsPage.ReadAsync(daemon, ct),
         "failure-points" => static (daemon, _, ct) => NodeFailures.FailurePoints.ReadAsync(daemon, ct),
         "images" => static (daemon, _, ct) => ImagesAsync(daemon, ct),

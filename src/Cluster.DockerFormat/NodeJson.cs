@@ -57,7 +57,8 @@ public static class NodeJson
             json["ManagerStatus"] = new JsonObject
             {
                 ["Leader"] = proto.Leader,
-                ["Reachability"] = !proto.Leader && node.Status.State == Model.States.NodeState.Down ? "unreachable" : "reachable",
+                ["Reachability"] = !proto.Leader && (proto.Unreachable || node.Status.State == Model.States.NodeState.Down)
+                    ? "unreachable" : "reachable",
                 ["Addr"] = manager.Address,
                 ["FeatureLevel"] = manager.FeatureLevel,
             };

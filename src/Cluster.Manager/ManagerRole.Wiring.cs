@@ -152,6 +152,8 @@ public sealed partial class ManagerRole
             _control, signals,
             new Problems.NodeSampler(new NodeQuestions(nodeExec.ReadAsync, options.TimeProvider), _control.Committed, options.TimeProvider),
             options.TimeProvider, options.Loggers.CreateLogger<Problems.ProblemRunner>());
+        Problems.ClusterStatusService status = new(_control, _problems, leader, _serviceCounts, options.NodeId, options.TimeProvider);
+        control.MarkUnreachableAsync = status.MarkUnreachableAsync;
         _clones = new(_control, nodeExec, volumeData, options.TimeProvider, options.Loggers.CreateLogger<Clones.CloneVolumeRemover>());
         _csi = new CsiCallRunner(_control, nodeExec, options.TimeProvider, options.Loggers.CreateLogger<CsiCallRunner>());
         _git = new GitSyncRunner(_control, options.Git, options.NodeId, ids, options.TimeProvider, options.Loggers.CreateLogger<GitSyncRunner>());
@@ -203,8 +205,8 @@ public sealed partial class ManagerRole
                 VolumeRelay.BindService(new VolumeRelayService(nodeExec, _control.Committed, authorizer)),
                 VolumeData.BindService(volumeData),
                 V1.Usage.BindService(new UsageService(nodeExec, _control, options.TimeProvider)),
-                ClusterStatus.BindService(
-                    new Problems.ClusterStatusService(_control, _problems, leader, _serviceCounts, options.NodeId, options.TimeProvider)),
+                ClusterStatus.BindService(status),
+                DataPaths.BindService(new Problems.DataPathsService(_control, _problems)),
                 Forecasts.BindService(new NodeFailures.ForecastsService(_control, signals, () => _reports.Volumes, options.TimeProvider)),
                 V1.Insight.BindService(
                     new InsightService(nodeExec, _control.Committed, options.NodeId, options.TimeProvider)),

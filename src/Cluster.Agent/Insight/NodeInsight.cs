@@ -2,6 +2,7 @@ using Cluster.Agent.Metrics;
 using Cluster.Agent.Networking;
 using Cluster.Agent.Runtime;
 using Cluster.Api.Codec;
+using Cluster.Model.Paths;
 using Microsoft.Extensions.Logging;
 using FigureSample = Cluster.Api.V1.FigureSample;
 using NodeAnswer = Cluster.Api.V1.NodeAnswer;
@@ -52,6 +53,9 @@ public sealed partial class NodeInsight(string directory, InsightSources sources
     /// <summary>Answers the questions of <c>cluster doctor</c>. Null if the node cannot.</summary>
     public Doctor.HostDoctor? Doctor { get; init; }
 
+    /// <summary>Returns what the node's probes have found.</summary>
+    public Func<NodePaths> ReadPaths { get; init; } = static () => NodePaths.None;
+
     internal TimelineFiles Timelines { get; } = new(Path.Combine(directory, "timelines"), time);
 
     /// <summary>Records until the token is cancelled.</summary>
@@ -75,7 +79,9 @@ public sealed partial class NodeInsight(string directory, InsightSources sources
             {
                 { Series: { Steps: > 0 and <= MaxSteps, StepSeconds: > 0 and <= 86400 } series } =>
                     await SeriesAsync(series, ct),
-                { Present: not null, ForProblems: true } => new NodeAnswer { Present = await _forProblems.ReadAsync(ct) },
+                { Present: not null, ForProblems: true } =>
+                    new NodeAnswer { Present = await _forProblems.ReadAsync(ct), Paths = PathReport.Of(ReadPaths()).ToProto() },
+                { Paths: not null } => new NodeAnswer { Paths = PathReport.Of(ReadPaths()).ToProto() },
                 { Present: { } asked } => await PresentAsync(withTasks: asked.TasksOf.Length > 0, ct),
                 { Timelines: { } asked } => TimelinesOf(asked.TaskIds),
                 { Ways: { } ways } => (await _tracingTurn.RunAsync(

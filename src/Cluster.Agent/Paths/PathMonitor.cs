@@ -35,6 +35,7 @@ public sealed class PathMonitor(ulong token, PathSender send)
             select new PeerPath(node.Id, node.Address, path.Value.Verdict.State)
             {
                 IsOfEncryptedNetworks = path.Key.IsEncrypted,
+                IsFlapping = path.Value.Verdict.IsFlapping,
                 LossPercent =
                     path.Value.Verdict.State == PathState.Unreachable ? 100 : path.Value.Verdict.Small.LossPercent,
                 Mtu = _mtus.Physical,

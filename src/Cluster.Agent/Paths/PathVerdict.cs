@@ -36,6 +36,9 @@ internal sealed class PathVerdict(long began)
     /// <summary>Whether the path works again, but not for long enough.</summary>
     public bool IsRecovering => IsBroken && _observed == PathState.Healthy;
 
+    /// <summary>Whether the path keeps failing and recovering. It only explains the verdict.</summary>
+    public bool IsFlapping { get; private set; }
+
     /// <summary>Whether more probes would settle a doubt sooner.</summary>
     public bool IsInDoubt(long now)
     {
@@ -48,6 +51,7 @@ internal sealed class PathVerdict(long began)
     public bool Update(long now)
     {
         PathState observed = Observe(now);
+        IsFlapping = IsBroken && _relapses == Holds.Length - 1 && now - _observedSince < StableTime;
         if (observed != _observed)
         {
             Enter(observed, now);

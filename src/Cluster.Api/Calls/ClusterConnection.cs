@@ -51,6 +51,8 @@ public abstract class ClusterConnection(TimeProvider time, IIdSource ids) : IDis
 
     public Forecasts.ForecastsClient Forecasts => new(Channel);
 
+    public DataPaths.DataPathsClient DataPaths => new(Channel);
+
     public V1.Identities.IdentitiesClient Identities => new(Channel);
 
     public V1.Audit.AuditClient Audit => new(Channel);

@@ -33,5 +33,5 @@ internal static class NodeText
 
     /// <summary>The manager column of <c>node ls</c>: empty for workers.</summary>
     public static string ManagerStatus(Node node) =>
-        node.Manager is null ? "" : node.Leader ? "Leader" : node.Status?.State == NodeState.Down ? "Unreachable" : "Reachable";
+        node.Manager is null ? "" : node.Leader ? "Leader" : node.Unreachable || node.Status?.State == NodeState.Down ? "Unreachable" : "Reachable";
 }

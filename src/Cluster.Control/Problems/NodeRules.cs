@@ -34,14 +34,15 @@ internal static class NodeRules
 
         bool isPlanned = situation.IsInMaintenance(node);
         string cause = isPlanned ? "it has not come back from maintenance" : "it sends no heartbeats";
+
+        // A node cannot open a session through an MTU black hole.
+        string advice = situation.Signals.Paths.FindLostSize(node.Id) is { } bytes
+            ? PathRules.DescribeMtu(bytes)
+            : "check its power, its network, and 'systemctl status clusterd' on it";
         return Symptom
             .Of(ProblemKinds.NodeDown, node)
             .Critical()
-            .Says(
-                $"node {node.Name} is down",
-                $"{cause}; check its power, its network, and 'systemctl status clusterd' on it",
-                $"cluster node ps {node.Name}"
-            ) with
+            .Says($"node {node.Name} is down", $"{cause}; {advice}", $"cluster node ps {node.Name}") with
         {
             Grace = isPlanned ? situation.Limits.MaintenanceTimeout : TimeSpan.Zero,
         };

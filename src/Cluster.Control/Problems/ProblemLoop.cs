@@ -87,6 +87,7 @@ public sealed class ProblemLoop(StoreView start)
             Unknowns = [.. DescribeUnknowns(unheard)],
             HasUnaskedNodes = unheard.Any(node => Signals.Of(node.Id) is null),
             Managers = Signals.Managers,
+            Paths = Signals.Paths,
             TasksRead = tasksRead,
         };
     }
@@ -102,6 +103,7 @@ public sealed class ProblemLoop(StoreView start)
         return
         [
             .. NodeRules.Find(situation),
+            .. PathRules.Find(situation),
             QuorumRules.Find(situation),
             .. CertificateRules.Find(situation, _ledger.Problems.Values),
             .. VolumeRules.Find(situation),

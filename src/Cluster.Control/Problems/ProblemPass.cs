@@ -20,6 +20,9 @@ public sealed record ProblemPass
     /// <inheritdoc cref="ProblemSignals.Managers"/>
     public required IReadOnlyList<ManagerSignal>? Managers { get; init; }
 
+    /// <inheritdoc cref="ProblemSignals.Paths"/>
+    public required PathSurvey Paths { get; init; }
+
     /// <summary>The cost of the pass, by which the owner paces the next.</summary>
     public required int TasksRead { get; init; }
 }

@@ -1,3 +1,5 @@
+using Cluster.Model.Paths;
+
 namespace Cluster.Control.Problems;
 
 /// <summary>
@@ -22,6 +24,12 @@ public sealed class ProblemSignals
     /// <summary>When this leader first had answers of nodes. None until then.</summary>
     internal ClusterTime FirstRoundAt { get; private set; }
 
+    /// <summary>What the nodes have said about their data paths in the last round.</summary>
+    internal PathSurvey Paths { get; private set; } = PathSurvey.Empty;
+
+    /// <summary>The time between two rounds of questions to the nodes.</summary>
+    public TimeSpan RoundPeriod { get; set; }
+
     /// <summary>Takes the answers to one round of questions to the nodes.</summary>
     /// <param name="view">Resolves the names of services.</param>
     /// <param name="asked">The nodes that were asked.</param>
@@ -40,6 +48,11 @@ public sealed class ProblemSignals
         }
 
         TakeRequests(view, samples, now);
+        Paths = new PathSurvey(
+            from sample in samples
+            where sample.Paths is not null
+            select (sample.Node, sample.Paths!)
+        );
         if (FirstRoundAt.IsNone && samples.Count > 0)
         {
             FirstRoundAt = now;
@@ -93,7 +106,11 @@ public sealed class ProblemSignals
 /// <param name="DiskShare">How full the file system of its state directory is, from 0 to 1.</param>
 /// <param name="CpuShare">How busy its CPUs were, from 0 to 1.</param>
 /// <param name="Requests">What its proxy has counted.</param>
-public sealed record NodeSample(NodeId Node, double DiskShare, double CpuShare, IReadOnlyList<RequestSample> Requests);
+public sealed record NodeSample(NodeId Node, double DiskShare, double CpuShare, IReadOnlyList<RequestSample> Requests)
+{
+    /// <summary>Null if the node's version probes no paths.</summary>
+    public PathReport? Paths { get; init; }
+}
 
 /// <param name="Service">The service's name.</param>
 /// <param name="Failed">The responses with 5xx, the requests that timed out, and the connections that found no task.</param>

@@ -62,7 +62,7 @@ public static class QuorumRules
             .Critical(spare == 0)
             .Says(
                 $"quorum is lost if {(spare == 0 ? "one more manager fails" : $"{spare + 1} more managers fail")}",
-                $"the leader cannot reach {names}",
+                $"the leader cannot reach {names}{SuggestNewAddress(unreachable)}",
                 "cluster node ls"
             ) with
         {
@@ -71,6 +71,15 @@ public static class QuorumRules
                 : GraceOf(situation),
             Causes = [.. unreachable.Select(static node => Situation.IdOf(ProblemKinds.NodeDown, node.Id))],
         };
+    }
+
+    /// <summary>A manager's agent connects from whatever address it has, but Raft needs the advertised one.</summary>
+    private static string SuggestNewAddress(NodeRecord[] unreachable)
+    {
+        NodeRecord? node = Array.Find(unreachable, static one => one.Status.State == NodeState.Ready);
+        return node is null
+            ? ""
+            : $"; if {node.Name} is no longer at {node.Manager!.Address}, restart its clusterd with --advertise-addr";
     }
 
     private static TimeSpan GraceOf(Situation situation)

@@ -29,6 +29,8 @@ internal sealed partial class NodeMetrics(
 
     public Cluster.Volumes.VolumeEngine? Volumes { get; init; }
 
+    public Cluster.Network.NetworkDriver? Network { get; init; }
+
     /// <summary>Runs one scrape at a time, however many clients ask.</summary>
     public async Task<string> ReadAsync(CancellationToken ct)
     {
@@ -39,6 +41,7 @@ internal sealed partial class NodeMetrics(
             ProcessMetrics.Write(text, version);
             host.WriteMetrics(text);
             PoolMetrics.Write(text, Volumes?.PoolSpace);
+            if (Network is not null) PathMetrics.Write(text, Network.Paths, Network.PathEjections);
             text.Gauge("cluster_docker_connections", "Open connections to Docker's API.", dockers.Open);
             text.Counter("cluster_docker_silent_connections_total",
                 "Connections to Docker's API that ended without a request, such as half-open ones.", dockers.Silent);

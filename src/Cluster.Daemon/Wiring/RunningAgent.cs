@@ -99,6 +99,7 @@ internal sealed class RunningAgent : IAgentRole
                 loggers.CreateLogger<Agent.Insight.NodeInsight>())
             {
                 Doctor = checks.Doctor,
+                ReadPaths = () => network.Paths,
             },
             Dispatcher = dispatcher,
             DescribeAsync = async ct =>

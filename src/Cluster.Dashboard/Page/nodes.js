@@ -11,6 +11,7 @@ import {failurePoints} from './node-failures.js';
 import {labelButton} from './node-labels.js';
 import {managers} from './overview.js';
 import {bar, card, facts, filter, gone, lazy, meter, nodeLink, table, tabs, title} from './parts.js';
+import {pathMatrix} from './paths.js';
 import {bytesOf, nodeSilence, nodeTags, obstacleText, sharesOf, usageOf} from './picture.js';
 import {endedTasks, taskTable} from './tasks.js';
 import {bytes, code, duration, fact, lines, nothing, number, percent, quiet, state, when} from './text.js';
@@ -48,6 +49,7 @@ class NodesView extends View {
         {name: t('Version'), sort: node => node.engine, cell: node => node.engine},
       ], {empty: unless()})),
       managers(),
+      pathMatrix(),
       failurePoints());
   }
 }
@@ -157,6 +159,7 @@ class NodeView extends View {
         taskTable('tasks', tasks.filter(task => !isOver(task)), nothing(t('No tasks.'))),
         endedTasks(tasks.filter(isOver))),
       card(t('Resource usage'), lazy('usage-charts', {scope: 'node', of: node.id})),
+      pathMatrix(node.id),
     ];
   }
 }

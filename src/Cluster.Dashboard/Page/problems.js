@@ -8,6 +8,7 @@ const kinds = {
   'node-cannot-start-tasks': t('cannot start tasks'),
   'disk-filling': t('disk filling up'),
   'high-cpu': t('high CPU usage'),
+  'broken-path': t('broken path'),
   'quorum-at-risk': t('quorum at risk'),
   'quorum-lost': t('no leader'),
   'missing-replicas': t('tasks missing'),

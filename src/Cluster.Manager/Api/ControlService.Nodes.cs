@@ -8,6 +8,7 @@ using Cluster.Manager.EventLoop;
 using Cluster.Model.Objects;
 using Cluster.Store;
 using Grpc.Core;
+using Task = System.Threading.Tasks.Task;
 
 namespace Cluster.Manager.Api;
 
@@ -16,16 +17,27 @@ internal sealed partial class ControlService
     /// <summary>Managers on busy machines are occasionally unresponsive for a moment.</summary>
     private static readonly TimeSpan QuorumTimeout = TimeSpan.FromSeconds(5), QuorumPause = TimeSpan.FromMilliseconds(100);
 
-    public override Task<GetNodeResponse> GetNode(GetNodeRequest request, ServerCallContext context) =>
-        ReadAsync(context, view => new GetNodeResponse { Node = ToProto(Lookup.Node(view, request.Node, self).OrThrow()) });
+    /// <summary>Adds what only the leader knows about managers. Set before the first call.</summary>
+    public Func<IEnumerable<Node>, CancellationToken, Task> MarkUnreachableAsync { private get; set; } =
+        static (_, _) => Task.CompletedTask;
 
-    public override Task<ListNodesResponse> ListNodes(ListNodesRequest request, ServerCallContext context) => ReadAsync(context, view =>
+    public override async Task<GetNodeResponse> GetNode(GetNodeRequest request, ServerCallContext context)
     {
-        NodeId after = new(ReadOptionalId(request.AfterNodeId, "after_node_id"));
-        ListPage<NodeRecord, Node> page = ListPage.Of(
-            view.Nodes.SkipWhile(node => node.Id.CompareTo(after) <= 0 && !after.IsNone), request.Limit, MaxListedNodes, ToProto);
+        Node node = await ReadAsync(context, view => ToProto(Lookup.Node(view, request.Node, self).OrThrow()));
+        await MarkUnreachableAsync([node], context.CancellationToken);
+        return new GetNodeResponse { Node = node };
+    }
+
+    public override async Task<ListNodesResponse> ListNodes(ListNodesRequest request, ServerCallContext context)
+    {
+        ListPage<NodeRecord, Node> page = await ReadAsync(context, view =>
+        {
+            NodeId after = new(ReadOptionalId(request.AfterNodeId, "after_node_id"));
+            return ListPage.Of(view.Nodes.SkipWhile(node => node.Id.CompareTo(after) <= 0 && !after.IsNone), request.Limit, MaxListedNodes, ToProto);
+        });
+        await MarkUnreachableAsync(page.Items, context.CancellationToken);
         return new ListNodesResponse { Nodes = { page.Items }, NextAfterNodeId = page.HasMore ? page.Items[^1].Id : "" };
-    });
+    }
 
     public override Task<UpdateNodeResponse> UpdateNode(UpdateNodeRequest request, ServerCallContext context) => Replies.Of(async () =>
     {

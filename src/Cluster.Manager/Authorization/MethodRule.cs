@@ -15,7 +15,7 @@ internal readonly record struct MethodRule(Access Access, bool IsLeaderOnly = fa
         from service in new[]
         {
             V1.CertificateAuthority.Descriptor, V1.Control.Descriptor, V1.Dispatcher.Descriptor, V1.Exec.Descriptor, ExecRelay.Descriptor,
-            V1.Insight.Descriptor, V1.Doctor.Descriptor, ClusterStatus.Descriptor, Forecasts.Descriptor,
+            V1.Insight.Descriptor, V1.Doctor.Descriptor, ClusterStatus.Descriptor, Forecasts.Descriptor, DataPaths.Descriptor,
             ImageRelay.Descriptor, LogRelay.Descriptor, V1.Logs.Descriptor, Managers.Descriptor, RaftPeers.Descriptor, V1.Usage.Descriptor,
             VolumeData.Descriptor, VolumeRelay.Descriptor,
             RouteControl.Descriptor,

@@ -29,6 +29,7 @@ internal sealed class ClusterStatusService(
 
     private static readonly TimeSpan PassPatience = TimeSpan.FromSeconds(6);
     private static readonly TimeSpan LeaderTimeout = TimeSpan.FromSeconds(12);
+    private static readonly TimeSpan ReachabilityTimeout = TimeSpan.FromSeconds(2);
 
     public override Task<V1.GetStatusResponse> GetStatus(V1.GetStatusRequest request, ServerCallContext context) =>
         Replies.Of(async () =>
@@ -42,6 +43,41 @@ internal sealed class ClusterStatusService(
         V1.GetStatusRequest request,
         ServerCallContext context
     ) => Replies.Of(() => ReadHereAsync(request, context.CancellationToken));
+
+    /// <summary>
+    /// Marks the managers that the status calls unreachable although their nodes are not down. The leader is asked only
+    /// while the quorum is at risk. If it does not answer in time, nothing is marked.
+    /// </summary>
+    public async Task MarkUnreachableAsync(IEnumerable<V1.Node> nodes, CancellationToken ct)
+    {
+        V1.Node[] followers =
+        [
+            .. nodes.Where(static node =>
+                node is { Manager: not null, Leader: false, Status.State: not V1.NodeState.Down }
+            ),
+        ];
+        IEnumerable<ProblemRecord> problems = runner.List(control.Committed.Current);
+        if (followers.Length == 0 || !problems.Any(static problem => problem.Kind == ProblemKinds.QuorumAtRisk))
+        {
+            return;
+        }
+
+        using CancellationTokenSource timeout = new(ReachabilityTimeout, time);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, ct);
+        try
+        {
+            V1.GetStatusResponse status = await AskLeaderAsync(new(), either.Token);
+            foreach (V1.Node node in followers)
+            {
+                V1.ManagerSummary? manager = status.Managers.FirstOrDefault(one => one.NodeId == node.Id);
+                node.Unreachable = manager is { HasReachable: true, Reachable: false };
+            }
+        }
+        catch (Exception e) when (!ct.IsCancellationRequested && e is OperationCanceledException or RpcException)
+        {
+            // The nodes are listed with what the state says about them.
+        }
+    }
 
     private static V1.GetStatusResponse Describe(IEnumerable<ProblemRecord> problems, IEnumerable<string> unknowns)
     {

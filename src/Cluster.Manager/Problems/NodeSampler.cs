@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Threading.Channels;
+using Cluster.Api.Codec;
 using Cluster.Control.Problems;
 using Cluster.Manager.EventLoop;
 using Cluster.Manager.NodeRelay;
@@ -11,8 +12,8 @@ using Cluster.Store;
 namespace Cluster.Manager.Problems;
 
 /// <summary>
-/// Asks the nodes, round after round, for their disk, their CPU and the requests that their proxies have counted. Nodes
-/// of the last release answer too, with their present usage.
+/// Asks the nodes, round after round, for their disk, their CPU, their paths and the requests that their proxies have
+/// counted. Nodes of the last release answer too, with their present usage.
 /// </summary>
 internal sealed class NodeSampler(NodeQuestions questions, Observed<StoreSnapshot> committed, TimeProvider time)
 {
@@ -39,6 +40,7 @@ internal sealed class NodeSampler(NodeQuestions questions, Observed<StoreSnapsho
     /// <summary>Hands over the rounds that have ended since the last call.</summary>
     public void PassOn(ProblemSignals signals, StoreView view, ClusterTime now)
     {
+        signals.RoundPeriod = Period();
         while (_rounds.TryDequeue(out Round? round))
         {
             signals.TakeRound(view, round.Asked, round.Samples, now);
@@ -50,13 +52,7 @@ internal sealed class NodeSampler(NodeQuestions questions, Observed<StoreSnapsho
         _rounds.Clear();
         while (true)
         {
-            TimeSpan period = PeriodPerNode * committed.Current.NodeCount;
-            using (
-                CancellationTokenSource due = new(
-                    (period > ShortestPeriod ? period : ShortestPeriod) - ShortestPause,
-                    time
-                )
-            )
+            using (CancellationTokenSource due = new(Period() - ShortestPause, time))
             using (CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(due.Token, ct))
             {
                 Task hurried = _hurry.Reader.ReadAsync(either.Token).AsTask();
@@ -102,6 +98,12 @@ internal sealed class NodeSampler(NodeQuestions questions, Observed<StoreSnapsho
     private static double ShareOf(double part, double whole) =>
         part > 0 && part < double.MaxValue ? Math.Min(1, part / whole) : 0;
 
+    private TimeSpan Period()
+    {
+        TimeSpan period = PeriodPerNode * committed.Current.NodeCount;
+        return period > ShortestPeriod ? period : ShortestPeriod;
+    }
+
     private async Task<Round> AskAsync(CancellationToken ct)
     {
         NodeRecord[] nodes = [.. committed.Current.Nodes.Where(static node => node.Status.State != NodeState.Down)];
@@ -118,7 +120,7 @@ internal sealed class NodeSampler(NodeQuestions questions, Observed<StoreSnapsho
         {
             if (Read(node.Id, answer.Present) is { } sample)
             {
-                samples.Add(sample);
+                samples.Add(sample with { Paths = answer.Paths?.ToModel() });
             }
         }
     }

@@ -31,6 +31,9 @@ internal sealed partial class ProblemRunner(
 
     private readonly Observed<Decision> _latest = new(Decision.None);
 
+    /// <summary>Empty unless this manager leads. Safe on any thread.</summary>
+    public PathSurvey Paths => _latest.Current.Pass?.Paths ?? PathSurvey.Empty;
+
     /// <summary>Returns the problems as far as this manager knows them. Safe on any thread.</summary>
     public IEnumerable<ProblemRecord> List(StoreView committed) => _latest.Current.Pass?.Problems ?? committed.Problems;
 

@@ -103,6 +103,7 @@ internal static class FieldTable
             // The cluster and its nodes
             ["HealthCheckRequest"] = new("service"),
             ["GetStatusRequest"] = new("wait_for_nodes"),
+            ["GetPathMatrixRequest"] = new("node_id"),
             ["GetNodeRequest"] = new("node"),
             ["ListNodesRequest"] = new("after_node_id limit"),
 

@@ -7,6 +7,7 @@ public static class ProblemKinds
     public const string NodeCannotStartTasks = "node-cannot-start-tasks";
     public const string DiskFilling = "disk-filling";
     public const string HighCpu = "high-cpu";
+    public const string BrokenPath = "broken-path";
     public const string QuorumAtRisk = "quorum-at-risk";
 
     /// <summary>Never stored, because that takes a leader. The manager that is asked reports it.</summary>
@@ -35,6 +36,7 @@ public static class ProblemKinds
         NodeCannotStartTasks,
         DiskFilling,
         HighCpu,
+        BrokenPath,
         QuorumAtRisk,
         MissingReplicas,
         CrashLoop,

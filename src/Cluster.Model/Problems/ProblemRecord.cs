@@ -68,6 +68,7 @@ public enum ProblemSeverity
 /// <param name="Id">The object's id. For a route, its host.</param>
 public sealed record ProblemSubject(string Kind, string Id, string Name)
 {
+    public const string WholeCluster = "cluster";
     public const string Managers = "managers";
     public const string Node = "node";
     public const string Service = "service";

@@ -261,6 +261,7 @@ public sealed partial class DashboardTests(SmallLabFixture fixture, ITestOutputH
 
         await browser.ClickAsync("//nav//a[@href='#/nodes']", ct);
         await browser.HasAsync("//section[header/h2[.='Single points of failure']][contains(header, 'checked')]", ct);
+        await browser.HasAsync("//section[header/h2[.='Paths between nodes']]//td[@class='peer']", ct);
         await OpenAsync(browser, "Nodes", other, ct);
         await ConfirmAsync(browser, "Drain", $"//strong[.='{other} is drained']", ct);
         await browser.ActAsync(["//button[.='Activate']"], "//button[.='Drain']", ct);

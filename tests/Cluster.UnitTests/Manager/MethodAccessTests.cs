@@ -65,7 +65,7 @@ public sealed partial class MethodAccessTests
         "CsiVolumes/GetCsiVolume", "CsiVolumes/ListCsiVolumes",
         "Logins/LogOut",
         "GitStacks/GetGitProgress",
-        "ClusterStatus/GetStatus",
+        "ClusterStatus/GetStatus", "DataPaths/GetPathMatrix",
         "Forecasts/ForecastFailure", "Forecasts/ListFailurePoints",
     ];
 

@@ -35,6 +35,26 @@ public sealed class ClusterStatusServiceTests
     }
 
     [Fact]
+    public async Task The_list_of_nodes_agrees_with_the_status_about_an_unreachable_manager()
+    {
+        await using RunningManager leader = await RunningManager.StartWithFailoverAsync();
+        await using RunningManager follower = await leader.AddAsync();
+        await using RunningManager lost = await leader.AddAsync();
+        await lost.StopAsync();
+
+        using CancellationTokenSource limit = new(TimeSpan.FromMinutes(2), TimeProvider.System);
+        string id = lost.Node.Id.ToString();
+        while (!(await leader.NodesAsync()).Any(node => node.Id == id && node.Unreachable))
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(200), TimeProvider.System, limit.Token);
+        }
+
+        await using RpcChannel channel = follower.Connect(follower.ManagerCertificate);
+        GetStatusResponse status = await WaitForAsync(new(channel), ProblemKinds.QuorumAtRisk);
+        Assert.False(Assert.Single(status.Managers, manager => manager.NodeId == id).Reachable);
+    }
+
+    [Fact]
     public void Metrics_name_each_problem_with_its_cause_and_leave_out_the_expected()
     {
         ProblemRecord down = Samples.NodeDown;

@@ -5,6 +5,7 @@ using Cluster.Control.Problems;
 using Cluster.Control.Routes;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
+using Cluster.Model.Paths;
 using Cluster.Model.Problems;
 using Cluster.Model.Routes;
 using Cluster.Model.Specs;
@@ -61,6 +62,8 @@ internal sealed class ProblemScene
     public double Cpu { get; set; } = 0.1;
 
     public Func<int, RequestSample?> Requests { get; set; } = static _ => null;
+
+    public Func<NodeId, PathReport?> Paths { get; set; } = static _ => null;
 
     public IReadOnlyList<ManagerSignal> Managers { get; set; } = [];
 
@@ -181,7 +184,12 @@ internal sealed class ProblemScene
         [
             .. up.Select(id => id == Nodes[0] ? new NodeSample(id, Disk, Cpu, requests) : new(id, 0.05, 0.1, [])),
         ];
-        _loop.Signals.TakeRound(Control.State, up, samples, Control.Now);
+        _loop.Signals.TakeRound(
+            Control.State,
+            up,
+            [.. samples.Select(one => one with { Paths = Paths(one.Node) })],
+            Control.Now
+        );
     }
 
     private void Decide()

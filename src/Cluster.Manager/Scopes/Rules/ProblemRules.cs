@@ -8,6 +8,11 @@ internal static class ProblemRules
     public static IEnumerable<ScopeRule> All =>
         [
             new ScopeRule<GetStatusRequest, GetStatusResponse>("ClusterStatus/GetStatus") { Reduce = ReduceStatus },
+            new ScopeRule<GetPathMatrixRequest, GetPathMatrixResponse>("DataPaths/GetPathMatrix")
+            {
+                // Like the other problems of nodes, paths belong to no stack.
+                Reduce = static (_, matrix) => matrix.Nodes.Clear(),
+            },
             new ScopeRule<ListAlertsRequest, ListAlertsResponse>("Alerting/ListAlerts")
             {
                 Reduce = static (view, response) =>

@@ -81,7 +81,8 @@ internal static class MembershipChecks
             Checks.Port,
             IsFailure: closed.Count == node.Managers.Count,
             $"cannot open a TCP connection to the manager at {string.Join(", ", closed)}",
-            "start clusterd there, or allow that port: 'cluster firewall allow' on the manager, and in firewalls on the path"
+            "start clusterd there, or allow that port: 'cluster firewall allow' on the manager, and in firewalls on the path; "
+                + "if that manager's address has changed, restart its clusterd with --advertise-addr"
         );
     }
 

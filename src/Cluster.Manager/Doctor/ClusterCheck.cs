@@ -1,9 +1,11 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Cluster.Api.Codec;
+using Cluster.Control.Problems;
 using Cluster.Manager.NodeRelay;
 using Cluster.Model.Doctor;
 using Cluster.Model.Objects;
+using Cluster.Model.Paths;
 using Cluster.Store;
 using Google.Protobuf;
 using NodeState = Cluster.Model.States.NodeState;
@@ -15,8 +17,6 @@ internal sealed class ClusterCheck
 {
     /// <summary>This many nodes are checked, or send probes, at once.</summary>
     private const int BatchNodes = 32;
-
-    private const int CheckAttempts = 2;
 
     private readonly NodeExec _exec;
     private readonly StoreSnapshot _view;
@@ -31,6 +31,9 @@ internal sealed class ClusterCheck
     /// <summary>The ids of the nodes that have responded with an error.</summary>
     private readonly ConcurrentDictionary<string, bool> _refusing = new(StringComparer.Ordinal);
 
+    /// <summary>What other nodes know about those that have not responded.</summary>
+    private PathSurvey _paths = PathSurvey.Empty;
+
     public ClusterCheck(NodeExec exec, StoreSnapshot view, NodeId self, TimeProvider time)
     {
         _exec = exec;
@@ -43,16 +46,13 @@ internal sealed class ClusterCheck
 
     public async Task<IEnumerable<V1.HostReport>> RunAsync(IReadOnlyList<NodeRecord> subjects, CancellationToken ct)
     {
-        for (int attempt = 0; attempt < CheckAttempts; attempt++)
+        await CheckAllAsync(subjects, ct);
+        NodeRecord[] silent = [.. subjects.Where(node => !_checked.ContainsKey(node.Id) && !IsOlder(node))];
+        if (silent.Length > 0)
         {
-            NodeRecord[] open =
-            [
-                .. subjects.Where(node => IsReady(node) && !_checked.ContainsKey(node.Id) && !IsOlder(node)),
-            ];
-            foreach (NodeRecord[] batch in open.Chunk(BatchNodes))
-            {
-                await CheckAsync(batch, ct);
-            }
+            // A busy node gets a second attempt. One in an MTU black hole would not respond to that either.
+            _paths = await AskPeersAsync(silent, ct);
+            await CheckAllAsync(silent.Where(node => _paths.FindLostSize(node.Id) is null), ct);
         }
 
         ILookup<NodeId, Finding> probed = await ProbeAsync(subjects, ct);
@@ -66,6 +66,32 @@ internal sealed class ClusterCheck
 
     /// <summary>The leader's clock is this manager's, less the skew that the leader has measured.</summary>
     private long LeaderTicks() => _time.GetUtcNow().UtcTicks - (_self?.Status.ClockSkew.Ticks ?? 0);
+
+    private async Task CheckAllAsync(IEnumerable<NodeRecord> nodes, CancellationToken ct)
+    {
+        foreach (NodeRecord[] batch in nodes.Where(IsReady).Chunk(BatchNodes))
+        {
+            await CheckAsync(batch, ct);
+        }
+    }
+
+    private async Task<PathSurvey> AskPeersAsync(NodeRecord[] silent, CancellationToken ct)
+    {
+        List<(NodeId, PathReport)> reports = [];
+        IEnumerable<NodeRecord> peers = _view.Nodes.ExceptBy(silent.Select(static node => node.Id), static node =>
+            node.Id
+        );
+        await _questions.AskAsync(peers, static _ => new() { Paths = new() }, Take, ct);
+        return new PathSurvey(reports);
+
+        void Take(NodeRecord node, V1.NodeAnswer answer)
+        {
+            if (answer.Paths is { } report)
+            {
+                reports.Add((node.Id, report.ToModel()));
+            }
+        }
+    }
 
     private async Task CheckAsync(NodeRecord[] batch, CancellationToken ct)
     {
@@ -135,7 +161,10 @@ internal sealed class ClusterCheck
         V1.HostReport report = new() { Name = node.Name, NodeId = node.Id.ToString() };
         if (!_checked.TryGetValue(node.Id, out List<V1.HostFinding>? findings))
         {
-            report.Findings.Add(NodeVerdicts.NotChecked(node, IsOlder(node)).ToProto());
+            Finding reason = _paths.FindLostSize(node.Id) is { } bytes
+                ? NodeVerdicts.BehindSmallMtu(bytes)
+                : NodeVerdicts.NotChecked(node, IsOlder(node));
+            report.Findings.Add(reason.ToProto());
             return report;
         }
 

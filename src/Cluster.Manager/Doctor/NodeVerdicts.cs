@@ -42,6 +42,14 @@ internal static class NodeVerdicts
         );
     }
 
+    /// <summary>For a node that has not been checked, and that answers only the small probes of its peers.</summary>
+    public static Finding BehindSmallMtu(int lostBytes) =>
+        Finding.Failure(
+            Checks.Mtu,
+            $"not checked: small packets reach this node, but those of {lostBytes} bytes are lost, so its path has a smaller MTU",
+            "raise the MTU of the path, or lower that of the nodes' network devices and restart clusterd; 'ping -M do -s SIZE' measures it"
+        );
+
     /// <summary>
     /// The node has read its clock after the question left and before the response arrived, which limits its skew on
     /// both sides. Only the part of the skew that no delay can explain is reported.

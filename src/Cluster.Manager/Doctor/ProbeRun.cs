@@ -25,11 +25,21 @@ internal sealed class ProbeRun(IReadOnlyList<ProbePath> paths, ulong run, AskPro
     /// <summary>A node may miss a round without leaving its paths unjudged.</summary>
     private const int MaxRounds = ProbePath.MinRounds + 1;
 
+    /// <summary>
+    /// Keeps a question below 1 kB. In an MTU black hole, a larger one would never arrive, and end the node's session.
+    /// </summary>
+    private const int MaxPacketsPerQuestion = 24;
+
+    /// <summary>Each missed question costs a timeout, so a node is not asked again after this many.</summary>
+    private const int MaxMisses = 2;
+
     /// <summary>Each round waits longer. Packets that are later still count in the next round.</summary>
     private static readonly TimeSpan FlightStep = TimeSpan.FromMilliseconds(150);
 
     /// <summary>The index is the packet's id.</summary>
     private readonly List<(ProbePath Path, Probe Probe)> _sent = [];
+
+    private readonly Dictionary<NodeId, int> _misses = [];
 
     public async Task RunAsync(CancellationToken ct)
     {
@@ -37,7 +47,7 @@ internal sealed class ProbeRun(IReadOnlyList<ProbePath> paths, ulong run, AskPro
         [
             .. paths.SelectMany(static path => (NodeRecord[])[path.From, path.To]).DistinctBy(static node => node.Id),
         ];
-        Dictionary<NodeId, ProbeAnswer> listening = await ask(nodes, NewQuestion, ct);
+        Dictionary<NodeId, ProbeAnswer> listening = await AskAsync(nodes, NewQuestion, ct);
         ProbePath[] possible =
         [
             .. paths.Where(path => listening.ContainsKey(path.From.Id) && listening.ContainsKey(path.To.Id)),
@@ -52,7 +62,7 @@ internal sealed class ProbeRun(IReadOnlyList<ProbePath> paths, ulong run, AskPro
             await RunRoundAsync([.. possible.Where(static path => !path.IsJudged)], FlightStep * round, ct);
         }
 
-        await ask(
+        await AskAsync(
             nodes.Where(node => listening.ContainsKey(node.Id)),
             _ => new ProbeQuestion { Run = run, Last = true },
             ct
@@ -68,15 +78,10 @@ internal sealed class ProbeRun(IReadOnlyList<ProbePath> paths, ulong run, AskPro
             AddProbes(path, questions[path.From.Id]);
         }
 
-        Dictionary<NodeId, ProbeAnswer> sent = await ask(senders, node => questions[node.Id], ct);
+        Dictionary<NodeId, ProbeAnswer> sent = await SendAsync(senders, questions, ct);
         await Task.Delay(flight, time, ct);
         IEnumerable<NodeRecord> receivers = open.Select(static path => path.To).DistinctBy(static node => node.Id);
-        Dictionary<NodeId, ProbeAnswer> received = await ask(receivers, NewQuestion, ct);
-        foreach ((NodeId node, ProbeAnswer answer) in sent.Concat(received))
-        {
-            NoteArrivals(node, answer);
-        }
-
+        Dictionary<NodeId, ProbeAnswer> received = await AskAsync(receivers, NewQuestion, ct);
         foreach (ProbePath path in open)
         {
             if (!sent.TryGetValue(path.From.Id, out ProbeAnswer? ofSender))
@@ -90,6 +95,66 @@ internal sealed class ProbeRun(IReadOnlyList<ProbePath> paths, ulong run, AskPro
                 path.Rounds++;
             }
         }
+    }
+
+    /// <summary>Asks in small parts. Returns the first response of each node that has responded to all its parts.</summary>
+    private async Task<Dictionary<NodeId, ProbeAnswer>> SendAsync(
+        NodeRecord[] senders,
+        Dictionary<NodeId, ProbeQuestion> questions,
+        CancellationToken ct
+    )
+    {
+        int offset = 0;
+        Dictionary<NodeId, ProbeAnswer> sent = await AskAsync(senders, PartFor, ct);
+        for (offset = MaxPacketsPerQuestion; senders.Any(HasMore); offset += MaxPacketsPerQuestion)
+        {
+            NodeRecord[] asked = [.. senders.Where(HasMore)];
+            Dictionary<NodeId, ProbeAnswer> answers = await AskAsync(asked, PartFor, ct);
+            foreach (NodeRecord node in asked.Where(node => !answers.ContainsKey(node.Id)))
+            {
+                sent.Remove(node.Id);
+            }
+        }
+
+        return sent;
+
+        bool HasMore(NodeRecord node) => sent.ContainsKey(node.Id) && questions[node.Id].Packets.Count > offset;
+
+        ProbeQuestion PartFor(NodeRecord node)
+        {
+            ProbeQuestion part = NewQuestion(node);
+            part.Packets.Add(questions[node.Id].Packets.Skip(offset).Take(MaxPacketsPerQuestion));
+            if (offset == 0)
+            {
+                part.Connect.Add(questions[node.Id].Connect);
+            }
+
+            return part;
+        }
+    }
+
+    /// <summary>Asks the nodes that still respond, and notes the packets that they have received.</summary>
+    private async Task<Dictionary<NodeId, ProbeAnswer>> AskAsync(
+        IEnumerable<NodeRecord> nodes,
+        Func<NodeRecord, ProbeQuestion> question,
+        CancellationToken ct
+    )
+    {
+        NodeRecord[] asked = [.. nodes.Where(node => _misses.GetValueOrDefault(node.Id) < MaxMisses)];
+        Dictionary<NodeId, ProbeAnswer> answers = await ask(asked, question, ct);
+        foreach (NodeRecord node in asked)
+        {
+            if (answers.TryGetValue(node.Id, out ProbeAnswer? answer))
+            {
+                NoteArrivals(node.Id, answer);
+            }
+            else
+            {
+                _misses[node.Id] = _misses.GetValueOrDefault(node.Id) + 1;
+            }
+        }
+
+        return answers;
     }
 
     private ProbeQuestion NewQuestion(NodeRecord node) =>

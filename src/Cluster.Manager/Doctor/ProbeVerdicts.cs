@@ -46,6 +46,12 @@ internal sealed class ProbeVerdicts(IReadOnlyList<ProbePath> paths, IReadOnlySet
                     $"{others} cannot reach this node on {ports}",
                     $"run 'sudo cluster firewall allow' on this node, and allow {ports} in firewalls on the path, such as a security group"
                 );
+            if (group.Any(static one => one.Path.IsTcp))
+            {
+                const string moved = "; if a manager's address has changed, restart its clusterd with --advertise-addr";
+                finding = finding with { Fix = finding.Fix + moved };
+            }
+
             yield return (group.Key.Node, finding);
         }
     }

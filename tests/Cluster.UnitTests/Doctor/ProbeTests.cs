@@ -72,6 +72,7 @@ public sealed class ProbeTests
         int questions = 0;
         _responds = node => node != "n2" || questions++ == 0;
         string[] findings = await RunAsync(2);
+        Assert.Equal(3, questions); // each unanswered one costs a timeout
         Assert.Equal(2, findings.Length);
         Assert.All(findings, finding =>
             Assert.Contains("warning: ports and MTU were not probed", finding, StringComparison.Ordinal)
@@ -186,6 +187,8 @@ public sealed class ProbeTests
 
     private ProbeAnswer Answer(string node, ProbeQuestion question)
     {
+        // A larger question would not pass an MTU black hole.
+        Assert.InRange(question.CalculateSize(), 0, 1000);
         ProbeAnswer answer = new()
         {
             Mtu = 1500,

@@ -122,7 +122,8 @@ internal sealed class RequestPathTracer(
         way.Problems.Add(
             $"no rule forwards to {string.Join(", ", missing.Take(named))}"
             + (missing.Length > named ? $" and {missing.Length - named} more" : "")
-            + $": if this persists, run 'cluster network verify' on node {entry.Spec.Name}");
+            + $": if this persists, run 'cluster network verify' on node {entry.Spec.Name}, "
+            + "unless 'cluster status' shows a broken path that the node avoids");
     }
 
     private static string Silence(NodeRecord node) => node.Status.State == NodeState.Ready

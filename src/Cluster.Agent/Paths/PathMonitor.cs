@@ -136,10 +136,23 @@ public sealed class PathMonitor(ulong token, PathSender send)
         if (task.NodeAddress == _table.NodeAddress)
             return _own.HasFailed(task.Id) ? TaskReach.Failed : TaskReach.Good;
 
-        TaskReach? plain = _paths.GetValueOrDefault(new(task.NodeAddress, IsEncrypted: false))?.ReachOf(task.Id);
-        TaskReach? encrypted = _paths.GetValueOrDefault(new(task.NodeAddress, IsEncrypted: true))?.ReachOf(task.Id);
+        TaskReach? plain = ReachOf(task, new PathKey(task.NodeAddress, IsEncrypted: false));
+        TaskReach? encrypted = ReachOf(task, new PathKey(task.NodeAddress, IsEncrypted: true));
         TaskReach? worse = encrypted > plain ? encrypted : plain;
         return worse ?? encrypted ?? TaskReach.Unknown;
+    }
+
+    private TaskReach? ReachOf(TaskEndpoint task, PathKey key)
+    {
+        TaskReach? reach = _paths.GetValueOrDefault(key)?.ReachOf(task.Id);
+        if (reach != TaskReach.SmallPacketsOnly)
+            return reach;
+
+        // A network may have been given a small MTU because of this very path.
+        bool sendsFullSize = _table
+            .Networks.Where(network => network.Mtu == 0 || network.Mtu >= _mtus.Of(key))
+            .Any(network => task.Addresses.Any(address => address.NetworkId == network.Id));
+        return sendsFullSize ? reach : TaskReach.Good;
     }
 
     private sealed record ProbedPath(bool Answers, PathVerdict Verdict, PeerTasks Tasks)

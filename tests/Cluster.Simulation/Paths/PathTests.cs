@@ -145,6 +145,18 @@ public sealed class PathTests
     }
 
     [Fact]
+    public void A_network_with_a_small_mtu_keeps_using_a_path_that_drops_large_packets()
+    {
+        ProbedCluster cluster = Settled(2);
+        cluster.NetworkMtu = 1000;
+        cluster.TellAll();
+        cluster.Faults[(cluster.Nodes[0], cluster.Nodes[1])] = LinkFault.DropsLarge;
+        cluster.Run(5);
+        Assert.Equal(PathState.DropsLargePackets, Assert.Single(cluster.Nodes[0].Monitor!.Peers).State);
+        Assert.Equal(2, cluster.Nodes[0].Uses.Length);
+    }
+
+    [Fact]
     public void Forged_answers_change_nothing()
     {
         ProbedCluster cluster = Settled(3);

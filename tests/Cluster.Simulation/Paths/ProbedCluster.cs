@@ -50,6 +50,9 @@ internal sealed class ProbedCluster
     /// <summary>The ticks that a packet takes in each direction.</summary>
     public int Latency { get; set; }
 
+    /// <summary>The MTU that the tasks' network was created with, or 0.</summary>
+    public int NetworkMtu { get; set; }
+
     public long Packets { get; private set; }
 
     public void StartDaemon(Node node)
@@ -65,7 +68,7 @@ internal sealed class ProbedCluster
     /// <summary>Gives a node the table that managers would send.</summary>
     public void Tell(Node node)
     {
-        NetworkTable table = new([Ingress], [], [.. Nodes.Select(EndpointOf)])
+        NetworkTable table = new([Ingress with { Mtu = NetworkMtu }], [], [.. Nodes.Select(EndpointOf)])
         {
             NodeAddress = node.Address,
             Nodes =

@@ -105,6 +105,8 @@ public static class AssignmentCodec
             DesiredState = model.DesiredState.ToProto(),
             StopPeriods = model.StopPeriods?.ToProto(),
             RestartsIfUnhealthy = model.RestartsIfUnhealthy,
+            Restart = model.Restart?.ToProto(),
+            UsedAttempts = model.UsedAttempts,
         };
         if (!model.ServiceLabels.Items.IsEmpty) proto.ServiceLabels.Add(model.ServiceLabels.Items);
         foreach (HostPort port in model.HostPorts) proto.HostPorts.Add(port.ToProto());
@@ -134,6 +136,8 @@ public static class AssignmentCodec
             Volumes = FieldReader.List(proto.Volumes, "volumes", VolumeIdentityCodec.ToModel),
             StopPeriods = proto.StopPeriods?.ToModel(),
             RestartsIfUnhealthy = proto.RestartsIfUnhealthy,
+            Restart = proto.Restart?.ToModel(),
+            UsedAttempts = proto.UsedAttempts,
             CsiMounts = FieldReader.List(proto.CsiMounts, "csi_mounts", CsiCodec.ToModel),
         };
     }

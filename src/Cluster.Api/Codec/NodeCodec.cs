@@ -121,6 +121,7 @@ public static class NodeCodec
         SinceTicks = model.Since.Ticks,
         ClockSkewTicks = model.ClockSkew.Ticks,
         Left = model.HasLeft,
+        EvictAfterTicks = model.EvictAfter.Ticks,
         Unheard = model.IsUnheard,
     };
 
@@ -132,6 +133,7 @@ public static class NodeCodec
         Since = FieldReader.Time(proto.SinceTicks, "since_ticks"),
         ClockSkew = new TimeSpan(proto.ClockSkewTicks),
         HasLeft = proto.Left,
+        EvictAfter = FieldReader.Time(proto.EvictAfterTicks, "evict_after_ticks"),
         IsUnheard = proto.Unheard,
     };
 

@@ -41,6 +41,7 @@ public static class TaskCodec
         FirstEndedAtTicks = model.FirstEndedAt.Ticks,
         WaitsForOthers = model.WaitsForOthers,
         UnhealthyAction = (V1.UnhealthyAction)model.UnhealthyAction,
+        ServesUntilReplaced = model.ServesUntilReplaced,
     };
 
     public static TaskRecord ToModel(this V1.Task proto) => new()
@@ -60,6 +61,7 @@ public static class TaskCodec
         FirstEndedAt = FieldReader.Time(proto.FirstEndedAtTicks, "first_ended_at_ticks"),
         WaitsForOthers = proto.WaitsForOthers,
         UnhealthyAction = (Model.Health.UnhealthyAction)proto.UnhealthyAction,
+        ServesUntilReplaced = proto.ServesUntilReplaced,
         HostPorts = FieldReader.List(proto.HostPorts, "host_ports", ToModel),
         Addresses = FieldReader.List(proto.Addresses, "addresses", NetworkCodec.ToModel),
         Generic = FieldReader.List(proto.Generic, "generic", PolicyCodec.ToModel),
@@ -76,6 +78,7 @@ public static class TaskCodec
             Error = model.Error,
             Pid = model.Pid,
             UnreadySinceTicks = model.UnreadySince.Ticks,
+            LocalRestarts = model.LocalRestarts?.ToProto(),
             Cause = (V1.TaskCause)model.StatedCause,
             DrainingSinceTicks = model.DrainingSince.Ticks,
         };
@@ -92,6 +95,7 @@ public static class TaskCodec
         ExitCode = proto.HasExitCode ? proto.ExitCode : null,
         Pid = proto.Pid,
         UnreadySince = FieldReader.Time(proto.UnreadySinceTicks, "unready_since_ticks"),
+        LocalRestarts = proto.LocalRestarts?.ToModel(),
         StatedCause = Enum.IsDefined(proto.Cause) ? (Model.Health.TaskCause)proto.Cause : Model.Health.TaskCause.Other,
         DrainingSince = FieldReader.Time(proto.DrainingSinceTicks, "draining_since_ticks"),
     };
@@ -104,6 +108,12 @@ public static class TaskCodec
     };
 
     public static HostPort ToModel(this V1.HostPort proto) => new(proto.Protocol.ToModel("protocol"), proto.TargetPort, proto.PublishedPort);
+
+    private static V1.LocalRestarts ToProto(this LocalRestarts model) =>
+        new() { Count = model.Count, LastAtTicks = model.LastAt.Ticks, Reason = model.Reason };
+
+    private static LocalRestarts ToModel(this V1.LocalRestarts proto) =>
+        new(proto.Count, FieldReader.Time(proto.LastAtTicks, "local_restarts.last_at_ticks"), proto.Reason);
 
     /// <summary>Tasks that were placed together have equal statuses and are stored side by side. One object serves them all.</summary>
     private static TaskStatus Shared(TaskStatus status)

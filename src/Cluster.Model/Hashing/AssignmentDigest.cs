@@ -37,6 +37,16 @@ public static class AssignmentDigest
         if (!assignment.Addresses.IsEmpty) Add(hash, assignment.Addresses);
         if (!assignment.Generic.IsEmpty) hash.Add(assignment.Generic);
         if (assignment.RestartsIfUnhealthy) hash.Add("restarts if unhealthy");
+        if (assignment.UsedAttempts != 0) hash.Add($"used attempts {assignment.UsedAttempts}");
+        if (assignment.Restart is { } restart)
+        {
+            hash.Add("restart");
+            hash.Add((long)restart.Condition);
+            hash.Add(restart.Delay.Ticks);
+            hash.Add((long)restart.MaxAttempts);
+            hash.Add(restart.Window.Ticks);
+        }
+
         if (assignment.StopPeriods is { } periods)
         {
             hash.Add("stop periods");

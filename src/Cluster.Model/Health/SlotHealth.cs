@@ -108,7 +108,7 @@ public readonly record struct SlotHealth(TaskRecord Newest, TaskRecord? Before, 
         }
     }
 
-    private static bool Serves(TaskRecord task, ClusterNodes nodes) => task.IsReady && nodes.IsUp(task.NodeId);
+    private static bool Serves(TaskRecord task, ClusterNodes nodes) => task.CanServe && nodes.IsUp(task.NodeId);
 
     private static bool IsNewer(TaskRecord task, TaskRecord other) =>
         (task.Meta.CreatedVersion, other.DesiredState).CompareTo((other.Meta.CreatedVersion, task.DesiredState)) > 0;

@@ -43,6 +43,12 @@ public enum TaskCause : byte
 
     /// <summary>Its node stopped it to replicate its volume before a shutdown.</summary>
     NodeShutdown = 15,
+
+    /// <summary>The container has exited. The task ends if a leader acknowledges this, and restarts otherwise.</summary>
+    Exited = 16,
+
+    /// <summary>Its node restarts the container without a leader, and the new one is not ready yet.</summary>
+    Restarting = 17,
 }
 
 /// <summary>The leader's decision on a task with <see cref="TaskCause.AwaitingRestart"/>. The numbers are stored.</summary>

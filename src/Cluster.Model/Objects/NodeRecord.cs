@@ -192,6 +192,12 @@ public sealed record NodeStatus
     public bool HasLeft { get; init; }
 
     /// <summary>
+    /// Set if the node went down together with most others: the replacements of its tasks do not start before this time.
+    /// Stored since <see cref="FeatureLevels.Fourth"/>.
+    /// </summary>
+    public ClusterTime EvictAfter { get; init; }
+
+    /// <summary>
     /// Whether the cluster was recovered from an older state, and the node has not reported its volumes since. Stored
     /// from <see cref="FeatureLevels.Third"/> on.
     /// </summary>

@@ -37,6 +37,12 @@ public sealed record TaskAssignment
     /// <summary>Whether it is the task's turn to be stopped for failed health checks. Only tasks that have asked get it.</summary>
     public bool RestartsIfUnhealthy { get; init; }
 
+    /// <summary>The policy that the node applies while it cannot reach a leader. Null if only a leader may restart the task.</summary>
+    public RestartPolicy? Restart { get; init; }
+
+    /// <summary>The attempts of <see cref="Restart"/> that earlier tasks of the slot have used.</summary>
+    public int UsedAttempts { get; init; }
+
     /// <summary>The volumes behind the mounts of type cluster. Empty once the task has ended.</summary>
     public ValueList<Csi.CsiMount> CsiMounts { get; init; } = [];
 

@@ -38,7 +38,22 @@ public sealed record TaskRecord
     /// </summary>
     public bool IsKept { get; init; }
 
-    /// <summary>The desired state as reported to users and nodes.</summary>
+    /// <summary>Stored since <see cref="FeatureLevels.Fourth"/>, and kept when the task is taken back. See <see cref="IsStandIn"/>.</summary>
+    public bool ServesUntilReplaced { get; init; }
+
+    /// <summary>
+    /// Whether the task was given up because its node went down, but keeps running until its replacement is ready. Its node
+    /// is not told to stop it, so it can be taken back.
+    /// </summary>
+    public bool IsStandIn => ServesUntilReplaced && DesiredState == TaskState.Shutdown && Status.State == TaskState.Running;
+
+    /// <summary>The desired state as reported to its node.</summary>
+    public TaskState AssignedState => IsStandIn ? TaskState.Running : ShownDesiredState;
+
+    /// <summary>Whether the task is ready, or is a stand-in that fails none of its checks. Its node may be down.</summary>
+    public bool CanServe => AssignedState == TaskState.Running && Status.IsReady;
+
+    /// <summary>The desired state as reported to users.</summary>
     public TaskState ShownDesiredState => IsKept ? TaskState.Shutdown : DesiredState;
 
     public TaskStatus Status { get; init; } = TaskStatus.New;
@@ -172,7 +187,8 @@ public sealed record TaskStatus
     public TaskCause Cause => StatedCause == TaskCause.Unspecified ? ReleasedMessages.CauseOf(this) : StatedCause;
 
     /// <summary>Whether the container runs and fails none of its checks.</summary>
-    public bool IsReady => State == TaskState.Running && Cause is not (TaskCause.NotReady or TaskCause.AwaitingRestart or TaskCause.Unhealthy);
+    public bool IsReady => State == TaskState.Running
+        && Cause is not (TaskCause.NotReady or TaskCause.AwaitingRestart or TaskCause.Unhealthy or TaskCause.Exited or TaskCause.Restarting);
 
     /// <summary>Whether the container has failed its health check, and has not exited yet.</summary>
     public bool IsUnhealthy => !State.IsTerminal() && Cause is TaskCause.Unhealthy or TaskCause.AwaitingRestart;
@@ -197,6 +213,9 @@ public sealed record TaskStatus
 
     /// <summary>Since when a running task fails a check. The managers set it, from <see cref="FeatureLevels.Fourth"/> on.</summary>
     public ClusterTime UnreadySince { get; init; }
+
+    /// <summary>Null if there were none. Stored since <see cref="FeatureLevels.Fourth"/>.</summary>
+    public LocalRestarts? LocalRestarts { get; init; }
 
     /// <summary>The host PID of the container's first process. 0 unless it is running.</summary>
     public int Pid { get; init; }

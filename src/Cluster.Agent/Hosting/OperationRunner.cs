@@ -129,6 +129,9 @@ internal sealed partial class OperationRunner(AgentHostOptions options, Func<Age
             case TaskOperation.Stop stop:
                 await options.Runtime.StopAsync(taskId, stop.Options, ct);
                 break;
+            case TaskOperation.Remove { IsForRestart: true }:
+                await options.Runtime.RemoveAsync(taskId, ct);
+                break;
             case TaskOperation.Remove:
                 OneOffs.Remove(taskId);
                 await options.Runtime.RemoveAsync(taskId, ct);

@@ -4,8 +4,8 @@ using TaskStatus = Cluster.Model.Objects.TaskStatus;
 namespace Cluster.Agent.Tasks;
 
 /// <summary>
-/// Reconciles a task's stored or assigned state with what the runtime has of it. A task's process is never started
-/// twice: if it may have run and is gone, the task has failed.
+/// Reconciles a task's stored or assigned state with what the runtime has of it. If its process may have run and is
+/// gone, the task has failed.
 /// </summary>
 internal static class Adoption
 {
@@ -41,7 +41,7 @@ internal static class Adoption
     {
         TaskStatus known = task.Status;
         bool hasChecks = task.HealthPlan is not null || task.ReadinessPlan is not null;
-        if (known.Cause is TaskCause.NotReady or TaskCause.AwaitingRestart or TaskCause.Healthy)
+        if (known.Cause is TaskCause.NotReady or TaskCause.AwaitingRestart or TaskCause.Healthy || (task.IsRestarting && hasChecks))
             store.Enter(task, known.State, known.Message, now, known.Error, pid: pid, cause: known.Cause);
         else if (!hasChecks || known.State == TaskState.Running) store.Enter(task, TaskState.Running, "running", now, pid: pid);
         else store.Enter(task, TaskState.Starting, TaskStatus.AwaitingHealth, now, pid: pid, cause: TaskCause.AwaitingHealth);

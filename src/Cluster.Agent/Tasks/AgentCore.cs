@@ -34,7 +34,7 @@ public sealed class AgentCore
         _store = new TaskStore(_step, _reporter);
         _self = options.NodeId;
         _volumes = new VolumeController(options, _store, _step);
-        _machine = new TaskController(options, _secrets, _store, _step) { Volumes = _volumes };
+        _machine = new TaskController(options, _secrets, _store, _step) { Volumes = _volumes, Restarter = new(_store, _secrets, _volumes) };
         _assignments = new AssignmentStore(state);
         AssignVolumes();
         _adopter = new TaskAdopter(_store, _machine, state);
@@ -188,6 +188,7 @@ public sealed class AgentCore
                 break;
             case ManagerMessage.StatusAcknowledgement acknowledgement:
                 _reporter.Acknowledge(acknowledgement.Sequence);
+                _machine.StatusesAcknowledged(now);
                 break;
             case ManagerMessage.HeartbeatAcknowledgement { HeartbeatPeriod: { } period }:
                 _session.ChangePeriod(period, now);

@@ -63,6 +63,7 @@ internal sealed class ConnectionDrain
         if (task is not { Status.State: TaskState.Running, Verdict: null, Assignment: { DesiredState: >= TaskState.Shutdown } assignment }
             || (assignment.Addresses.IsEmpty && assignment.HostPorts.IsEmpty))
             return null;
+        if (task.IsRestarting) return null;
         TimeSpan limit = PeriodOf(assignment);
         if (limit == TimeSpan.Zero) return null;
         ClusterTime since = task.Status.DrainingSince.IsNone ? now : task.Status.DrainingSince;

@@ -49,7 +49,7 @@ internal sealed class StoredTask(TaskId id, TaskAssignment? assignment, TaskStat
     /// <summary>A process may be alive, so it is stopped gracefully before the container is removed.</summary>
     public bool MayRun { get; set; }
 
-    /// <summary>Set permanently once the task has to end, for whatever reason.</summary>
+    /// <summary>Set once the task has to end, for whatever reason. Only <see cref="LocalRestarter"/> resets it.</summary>
     public bool IsEnding { get; set; }
 
     /// <summary>The container was asked to stop, so its exit is attributed to that, whatever the exit code.</summary>
@@ -101,6 +101,15 @@ internal sealed class StoredTask(TaskId id, TaskAssignment? assignment, TaskStat
 
     /// <summary>The task is queued at an operation gate.</summary>
     public bool IsQueued { get; set; }
+
+    /// <summary>The times at which this node has restarted the container.</summary>
+    public ValueList<ClusterTime> RestartTimes { get; set; } = [];
+
+    /// <summary>The delay before the last of those restarts.</summary>
+    public TimeSpan RestartDelay { get; set; }
+
+    /// <summary>The task is Running, but its new container has yet to become ready.</summary>
+    public bool IsRestarting => Status.Cause == TaskCause.Restarting;
 
     public bool IsTerminal => Status.State.IsTerminal();
 

@@ -84,6 +84,8 @@ internal sealed class TaskAdopter(TaskStore store, TaskController machine, Agent
     private void Adopt(StoredTask task, ClusterTime now)
     {
         _unknown.Remove(task.Id, out RuntimeTask? found);
+        bool isGone = found is null or { State: RuntimeTaskState.Absent };
+        if (isGone && machine.Restarter.TryHoldAfterBoot(task, now)) return;
         Adoption.Adopt(task, found, _cleared.Contains(task.Id), store, now);
         machine.HoldPorts(task);
     }

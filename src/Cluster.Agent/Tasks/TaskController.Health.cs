@@ -26,7 +26,11 @@ internal sealed partial class TaskController
         else if (task.ReadinessPlan is not null) Await(NotReady, TaskCause.NotReady);
         else EnterRunning(task, pid, now);
 
-        void Await(string message, TaskCause cause) => store.Enter(task, TaskState.Starting, message, now, pid: pid, cause: cause);
+        void Await(string message, TaskCause cause)
+        {
+            if (task.IsRestarting) store.Enter(task, TaskState.Running, message, now, pid: pid, cause: TaskCause.Restarting);
+            else store.Enter(task, TaskState.Starting, message, now, pid: pid, cause: cause);
+        }
     }
 
     /// <summary>After a restart of the agent, the checks continue from the task's stored status.</summary>
@@ -34,7 +38,7 @@ internal sealed partial class TaskController
     {
         if (task.Checks.Any() || task.IsEnding) return;
         TaskStatus status = task.Status;
-        bool hasRun = status.State == TaskState.Running;
+        bool hasRun = status.State == TaskState.Running && !task.IsRestarting;
         if (task.HealthPlan is { } health) task.Health = Resume(health, hasRun || status.Cause == TaskCause.NotReady, TaskCause.AwaitingRestart);
         if (task.ReadinessPlan is { } readiness) task.Readiness = Resume(readiness, status.IsReady, TaskCause.NotReady);
         foreach (HealthMonitor check in task.Checks) PlanCheck(task, check, now);
@@ -162,6 +166,7 @@ internal sealed partial class TaskController
     private bool WaitsForItsTurn(StoredTask task, HealthMonitor health, ClusterTime now)
     {
         if (!LeaderOrdersRestarts || task is not { Status.State: TaskState.Running, Assignment.RestartsIfUnhealthy: false }) return false;
+        if (task.IsRestarting) return false;
         return store.IsReported(task) || now - health.FailingSince < LeaderTimeout;
     }
 

@@ -52,6 +52,9 @@ internal sealed partial class TaskController
             case TaskOperation.Stop:
                 Stopped(task, outcome, now);
                 break;
+            case TaskOperation.Remove { IsForRestart: true } when outcome is OperationOutcome.Succeeded:
+                task.Presence = ContainerPresence.Partial;
+                break;
             case TaskOperation.Remove:
                 Removed(task, outcome, now);
                 break;
@@ -151,7 +154,7 @@ internal sealed partial class TaskController
             case OperationOutcome.Exited { Exit: { } exit }:
                 task.Presence = ContainerPresence.Ended;
                 task.MayRun = false;
-                EnterExit(task, exit, now);
+                Restarter.Exited(task, EndOf(task, exit), now);
                 break;
             case OperationOutcome.Failed or OperationOutcome.Cancelled when task.IsStopped:
                 task.Presence = ContainerPresence.Ended; // it is known to have ended; only its exit code stays unknown
@@ -166,14 +169,13 @@ internal sealed partial class TaskController
         }
     }
 
-    private void EnterExit(StoredTask task, ContainerExit exit, ClusterTime now)
+    private static TaskStatus EndOf(StoredTask task, ContainerExit exit)
     {
-        if (task.IsTerminal) return;
-        if (task.Verdict is { } verdict)
-            store.Enter(task, TaskState.Failed, verdict.Message, now, verdict.Error, exit.ExitCode, cause: verdict.Cause);
-        else if (task.IsStopped) store.Enter(task, TaskState.Shutdown, "shut down", now, exitCode: exit.ExitCode);
-        else if (exit.ExitCode == 0) store.Enter(task, TaskState.Complete, "finished", now, exitCode: 0);
-        else store.Enter(task, TaskState.Failed, "failed", now, ErrorOf(exit), exit.ExitCode, cause: CauseOf(exit));
+        TaskStatus end = new() { State = TaskState.Failed, ExitCode = exit.ExitCode, StatedCause = TaskCause.Other };
+        if (task.Verdict is { } verdict) return end with { Message = verdict.Message, Error = verdict.Error, StatedCause = verdict.Cause };
+        if (task.IsStopped) return end with { State = TaskState.Shutdown, Message = "shut down" };
+        if (exit.ExitCode == 0) return end with { State = TaskState.Complete, Message = "finished" };
+        return end with { Message = "failed", Error = ErrorOf(exit), StatedCause = CauseOf(exit) };
     }
 
     private static TaskCause CauseOf(ContainerExit exit) => exit switch

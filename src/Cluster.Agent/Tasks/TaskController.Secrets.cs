@@ -35,7 +35,7 @@ internal sealed partial class TaskController
     private void RefreshEnded(StoredTask task, OperationOutcome outcome, ClusterTime now)
     {
         if (task.Secrets.End(outcome is OperationOutcome.Succeeded) is { } delay) _refreshes.Set(task.Id, now + delay);
-        if (task.IsEnding) Advance(task, now); // its removal has waited
+        if (task.IsEnding || task.Presence == ContainerPresence.Ended) Advance(task, now); // its removal has waited
         else if (outcome is OperationOutcome.Succeeded) ReloadSecrets(task);
     }
 

@@ -28,6 +28,8 @@ internal sealed partial class TaskController(AgentCoreOptions options, SecretSto
     /// <summary>No preparation or removal starts while the networks are being reconciled.</summary>
     public bool AreNetworksBusy { get; set; }
 
+    public required LocalRestarter Restarter { get; init; }
+
     public ClusterTime? NextWake =>
         AgentCore.Earlier(AgentCore.Earlier(_timers.Next, _checks.Next), AgentCore.Earlier(_drains.Next, _refreshes.Next));
 
@@ -60,9 +62,21 @@ internal sealed partial class TaskController(AgentCoreOptions options, SecretSto
         _isOpen = false;
     }
 
+    public void StatusesAcknowledged(ClusterTime now)
+    {
+        foreach (TaskId taskId in Restarter.LeaderResponded()) Advance(store.Find(taskId)!, now);
+    }
+
     public void Advance(StoredTask task, ClusterTime now)
     {
         if (!IsAdopted) return;
+        if (Restarter.Advance(task, now) is { } restartAt)
+        {
+            EndChecks(task);
+            _timers.Set(task.Id, restartAt);
+            return;
+        }
+
         if (task is { Status.Cause: TaskCause.AwaitingRestart, Assignment.RestartsIfUnhealthy: true, IsEnding: false })
             Condemn(task, task.Status.Error, now);
         if (!task.IsEnding && (task.IsTerminal || !task.IsWantedToRun)) BeginEnding(task, now);
@@ -103,6 +117,7 @@ internal sealed partial class TaskController(AgentCoreOptions options, SecretSto
         _timers.Clear(task.Id);
         _preparationGate.Remove(task.Id);
         _startGate.Remove(task.Id);
+        _removalGate.Remove(task.Id);
         task.IsQueued = false;
         EndChecks(task);
         BeginDraining(task, now);
@@ -125,9 +140,15 @@ internal sealed partial class TaskController(AgentCoreOptions options, SecretSto
                 Begin(task, new TaskOperation.Start(PortsOf(task)) { IsOneOff = IsOneOff(task) });
                 break;
             case ContainerPresence.Started:
-                WatchHealth(task, task.Status.Since, now); // where it was found running: one that is not healthy yet is at Starting since then
+                // Where it was found running: one that is not healthy yet has been starting since then.
+                WatchHealth(task, task.Status.LocalRestarts?.LastAt ?? task.Status.Since, now);
                 Begin(task, new TaskOperation.Wait { OneOffStop = IsOneOff(task) ? TaskPlanner.Stop(task.Assignment) : null });
                 ReloadSecrets(task);
+                break;
+            case ContainerPresence.Ended when task.IsRestarting:
+                EndChecks(task);
+                if (!HasLeftSecrets(task) || !PassGate(_removalGate, task, isUrgent: true)) return;
+                Begin(task, new TaskOperation.Remove { IsForRestart = true });
                 break;
             default:
                 throw new InvariantException($"task {task.Id} has ended ({task.Presence}) without a final state");
@@ -173,7 +194,8 @@ internal sealed partial class TaskController(AgentCoreOptions options, SecretSto
         if (!PassGate(_preparationGate, task, isUrgent: false)) return;
         if (task.Status.State < TaskState.Preparing || task.Status.Error.Length > 0)
         {
-            store.Enter(task, task.Status.State < TaskState.Preparing ? TaskState.Preparing : task.Status.State, "preparing", now);
+            TaskCause cause = task.IsRestarting ? TaskCause.Restarting : TaskCause.Other;
+            store.Enter(task, task.Status.State < TaskState.Preparing ? TaskState.Preparing : task.Status.State, "preparing", now, cause: cause);
         }
 
         if (task.Presence == ContainerPresence.None)

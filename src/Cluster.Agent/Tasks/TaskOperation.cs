@@ -58,7 +58,11 @@ public abstract record TaskOperation
     public sealed record Stop(StopOptions Options) : TaskOperation;
 
     /// <summary>Removes the container, then detaches its network.</summary>
-    public sealed record Remove : TaskOperation;
+    public sealed record Remove : TaskOperation
+    {
+        /// <summary>Whether the task keeps its network for another container.</summary>
+        public bool IsForRestart { get; init; }
+    }
 
     /// <summary>Removes the logs, which are the task's last remains.</summary>
     public sealed record Purge : TaskOperation;

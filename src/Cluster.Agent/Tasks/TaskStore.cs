@@ -43,10 +43,19 @@ internal sealed class TaskStore(StepBuilder step, StatusReporter reporter)
             ExitCode = exitCode ?? old.ExitCode,
             Pid = pid,
             StatedCause = cause,
+            LocalRestarts = old.LocalRestarts,
             DrainingSince = state == old.State ? old.DrainingSince : default,
         };
         Set(task, status);
     }
+
+    /// <summary>Counts a restart without a leader.</summary>
+    public void EnterRestarting(StoredTask task, string reason, ClusterTime now) => Set(task, task.Status with
+    {
+        Message = "restarting",
+        StatedCause = TaskCause.Restarting,
+        LocalRestarts = new((task.Status.LocalRestarts?.Count ?? 0) + 1, now, Shortened(reason)),
+    });
 
     /// <summary>Records that the task has been draining its connections since the given time.</summary>
     public void EnterDraining(StoredTask task, ClusterTime since, string message) =>

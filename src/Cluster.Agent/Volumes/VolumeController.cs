@@ -118,6 +118,9 @@ internal sealed class VolumeController(AgentCoreOptions options, TaskStore tasks
 
     public bool MustStopForFinalSync(StoredTask task) => _finalSync is not null && UsesPrimary(task);
 
+    /// <summary>Whether one of the task's volumes is replicated or moving.</summary>
+    public bool Manages(StoredTask task) => Of(task).Any();
+
     public void SessionClosed() => (_isAsking, _isConnected, _reported) = (false, false, []);
 
     /// <summary>

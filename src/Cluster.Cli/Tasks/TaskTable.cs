@@ -83,7 +83,7 @@ internal sealed class TaskTable(DaemonConnection daemon, TimeProvider time)
         bool noTrunc = flags.NoTrunc;
         string id = task.Id.ToString(), node = NodeOf(task).ToString();
         string name = TaskName.Short(flags.NoResolve ? task.ServiceId.ToString() : service.Spec.Name, task.Slot, task.SlotNode);
-        string error = task.Status.Error.ReplaceLineEndings(" ");
+        string error = (task.Status is { Error: "", LocalRestarts: { } restarts } ? restarts.Reason : task.Status.Error).ReplaceLineEndings(" ");
         if (error.Length > 0) error = $"\"{(noTrunc ? error : TextRules.Truncate(error, ErrorLength))}\"";
         string since = HumanText.Ago(task.Status.Since.IsNone ? task.Meta.CreatedAt : task.Status.Since, time).ToLowerInvariant();
         return new JsonObject
@@ -94,7 +94,7 @@ internal sealed class TaskTable(DaemonConnection daemon, TimeProvider time)
             ["Node"] = hosts.GetValueOrDefault(node, node),
             ["DesiredState"] = task.ShownDesiredState.ToString(),
             ["CurrentState"] = $"{task.Status.State} {since}".TrimEnd() + NextAttempt(task) + Waiting(task, service) + Draining(task)
-                + Explanations.TrialText.Of(service, task),
+                + Restarted(task) + (task.IsStandIn ? ", until replaced" : "") + Explanations.TrialText.Of(service, task),
             ["Error"] = error,
             ["Ports"] = string.Join(
                 ",", task.HostPorts.Select(p => PortSyntax.Format(new(p.Protocol, p.TargetPort, p.PublishedPort, PublishMode.Host)))),
@@ -109,6 +109,13 @@ internal sealed class TaskTable(DaemonConnection daemon, TimeProvider time)
         TimeSpan left = task.StartAfter - ClusterTime.FromUtc(time.GetUtcNow());
         return task.DesiredState == TaskState.Ready && left > TimeSpan.Zero ? $", next attempt in {DurationText.Of(left).ToLowerInvariant()}" : "";
     }
+
+    private static string Restarted(TaskRecord task) => task.Status.LocalRestarts?.Count switch
+    {
+        null => "",
+        1 => ", restarted once without a leader",
+        int count => $", restarted {count} times without a leader",
+    };
 
     /// <summary>Describes the services that a task waits for.</summary>
     private static string Waiting(TaskRecord task, ServiceRecord service) =>

@@ -31,6 +31,7 @@ internal static class TaskTimelines
         void Add(V1.TaskStatus status, long recordedAt)
         {
             if (status.State < reached) return;
+            if (status.Cause == V1.TaskCause.Exited) return; // the next status says what became of the task
             bool isNewState = status.State > reached;
             reached = status.State;
             (string name, string detail) = Describe(status, isNewState);
@@ -42,9 +43,9 @@ internal static class TaskTimelines
                 new V1.TimelineStep { Name = name, AtTicks = Math.Max(at, last.AtTicks), Detail = detail });
         }
 
-        // A task may go on preparing or starting after a wait, but it enters any other step once.
-        bool IsRepeated(string name) =>
-            name is not ("waiting" or "preparing" or "starting") && timeline.Steps.Any(step => step.Name == name);
+        // A task may go on preparing or starting after a wait, but it enters any other step once for each container.
+        bool IsRepeated(string name) => name is not ("waiting" or "preparing" or "starting")
+            && timeline.Steps.Reverse().TakeWhile(static step => step.Name != "restarting").Any(step => step.Name == name);
     }
 
     private static (string Name, string Detail) Describe(V1.TaskStatus status, bool isNewState)
@@ -55,6 +56,7 @@ internal static class TaskTimelines
         {
             { State: > V1.TaskState.Running, Error: "", HasExitCode: true } => (state, $"exit code {status.ExitCode}"),
             { State: > V1.TaskState.Running } => (state, status.Error),
+            { LocalRestarts: { } local } when cause == TaskCause.Restarting => ("restarting", $"without a leader, after: {local.Reason}"),
             _ when cause is TaskCause.Unhealthy or TaskCause.AwaitingRestart => ("unhealthy", status.Error),
             { DrainingSinceTicks: > 0 } => ("draining", ""),
             { Error.Length: > 0 } => (isNewState ? state : "waiting", status.Error),

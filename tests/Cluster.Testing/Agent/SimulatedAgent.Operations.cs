@@ -170,9 +170,9 @@ public sealed partial class SimulatedAgent
             case TaskOperation.Stop:
                 Machine.End(taskId, new ContainerExit(143, now, OutOfMemory: false));
                 break;
-            case TaskOperation.Remove:
+            case TaskOperation.Remove remove:
                 Machine.Remove(taskId, now);
-                Machine.Detach(taskId);
+                if (!remove.IsForRestart) Machine.Detach(taskId);
                 break;
             case TaskOperation.Purge:
                 Machine.RemoveLogs(taskId);

@@ -45,6 +45,9 @@ public sealed class SimulatedDispatcher
     /// <summary>What the next welcome states. Managers before level 4 state none.</summary>
     public int FeatureLevel { get; set; }
 
+    /// <summary>Without one, it answers heartbeats, but stores no status.</summary>
+    public bool HasLeader { get; set; } = true;
+
     /// <summary>Makes the next delta wrong, as a bug or a lost message would.</summary>
     public bool CorruptsNextDelta { get; set; }
 
@@ -167,7 +170,7 @@ public sealed class SimulatedDispatcher
                 Heartbeats++;
                 Tell(session, ManagerMessage.HeartbeatAcknowledgement.Instance);
                 break;
-            case AgentMessage.Statuses statuses:
+            case AgentMessage.Statuses statuses when HasLeader:
                 foreach (TaskStatusUpdate update in statuses.Updates) Observe(update);
                 Tell(session, new ManagerMessage.StatusAcknowledgement(statuses.Sequence));
                 break;

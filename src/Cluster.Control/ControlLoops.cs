@@ -59,6 +59,7 @@ public sealed class ControlLoops
             new(new StuckTaskLoop(), 0.65),
             new(new UnhealthyTaskLoop(), 0.67),
             new(new RestartSupervisor(_caches), 0.7),
+            new(new StandInLoop(), 0.71),
             new(new RebalanceLoop(), 0.72),
             new(new ConstraintEnforcementLoop(), 0.75),
             new(new DrainLoop(), 0.8),
@@ -190,6 +191,9 @@ public sealed class ControlLoops
                 ReconcileResult decision = loop.Loop.Reconcile(transaction, loop.Queue, context);
                 roundWake = ReconcileResult.Earlier(roundWake, decision.NextWake);
                 reports.AddRange(decision.Reports);
+
+                // Otherwise the scheduler could start a replacement beside a task that is about to be taken back, on the same volume.
+                if (loop.Loop is StandInLoop && decision.MoreWork) break;
             }
 
             _nextWake = roundWake;

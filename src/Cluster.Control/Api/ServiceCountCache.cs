@@ -96,7 +96,7 @@ public sealed class ServiceCountCache
         if (change.Before is TaskRecord before && Runs(before)) slots.Remove(before.Slot);
         if (change.After is TaskRecord after && Runs(after)) slots.Add(after.Slot);
 
-        bool Runs(TaskRecord task) => task.IsReady && _nodesUp.Contains(task.NodeId);
+        bool Runs(TaskRecord task) => task.CanServe && _nodesUp.Contains(task.NodeId);
         static bool IsComplete(object? row) => row is TaskRecord { Status.State: TaskState.Complete };
     }
 

@@ -25,7 +25,7 @@ public readonly record struct ServiceCounts(int Desired, int Running, int Comple
                 (completed, lastCompleted) = (completed + 1, task.Slot);
             if (!task.SlotNode.IsNone && task.TakesSlot() && view.GetNode(task.SlotNode) is { Status.State: not NodeState.Down })
                 nodes.Add(task.SlotNode);
-            if (task.IsReady && view.GetNode(task.NodeId) is { Status.State: not NodeState.Down }) running.Add(task.Slot);
+            if (task.CanServe && view.GetNode(task.NodeId) is { Status.State: not NodeState.Down }) running.Add(task.Slot);
         }
 
         int atOnce = service.Spec.MaxConcurrent == 0 ? service.Spec.Replicas : Math.Min(service.Spec.MaxConcurrent, service.Spec.Replicas);

@@ -100,6 +100,9 @@ public sealed class NodeHeartbeats(TimeSpan heartbeatPeriod)
     /// </summary>
     public bool IsSilent(NodeId node, ClusterTime now) => !_nodes.TryGetValue(node, out Entry? entry) || entry.AliveUntil <= now;
 
+    /// <summary>Whether the node has missed a heartbeat. Nodes that fall silent together are all late when the first one expires.</summary>
+    public bool IsLate(NodeId node, ClusterTime now) => _nodes.TryGetValue(node, out Entry? entry) && now - entry.HeardAt > 1.5 * HeartbeatPeriod;
+
     private void Add(NodeRecord row, ClusterTime now)
     {
         Entry entry = new() { State = row.Status.State, HeardAt = now, AliveUntil = now };

@@ -54,10 +54,11 @@ public static class NodeStatusUpdates
     }
 
     /// <summary>Marks a silent node as down. Returns whether anything was written.</summary>
-    public static bool MarkDown(WorkingTransaction transaction, NodeId id, string reason)
+    public static bool MarkDown(WorkingTransaction transaction, NodeId id, string reason, ClusterTime evictAfter = default)
     {
         if (transaction.GetNode(id) is not { } node || node.Status.State == NodeState.Down) return false;
-        transaction.Put(node with { Status = node.Status with { State = NodeState.Down, Message = reason, Since = transaction.Now } });
+        NodeStatus down = node.Status with { State = NodeState.Down, Message = reason, Since = transaction.Now, EvictAfter = evictAfter };
+        transaction.Put(node with { Status = down });
         return true;
     }
 

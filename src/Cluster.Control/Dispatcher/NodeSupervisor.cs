@@ -15,6 +15,7 @@ public sealed class NodeSupervisor(Action<string, Action<WorkingTransaction>> su
     private const int NodesAtOnce = 16;
 
     private NodeHeartbeats? _liveness;
+    private EvictionBrake _brake = new();
     private ClockSkews _skews = new();
     private Volumes.MissingDataMonitor _missingData = new();
 
@@ -27,6 +28,7 @@ public sealed class NodeSupervisor(Action<string, Action<WorkingTransaction>> su
     {
         (_liveness, _skews, Volumes) = (null, new(), new(now));
         _missingData = new();
+        _brake = new();
         if (!leads) return;
         _liveness = new NodeHeartbeats(PeriodOf(committed));
         _liveness.Begin(committed, now);
@@ -47,7 +49,14 @@ public sealed class NodeSupervisor(Action<string, Action<WorkingTransaction>> su
     {
         if (_liveness is null) return;
         _liveness.HeartbeatPeriod = PeriodOf(committed);
-        foreach (NodeId[] silent in _liveness.Expired(now).Chunk(NodesAtOnce))
+        IReadOnlyList<NodeId> expired = _liveness.Expired(now);
+        if (expired.Count > 0)
+        {
+            _brake.Measure(committed, _liveness, now);
+            if (_brake.IsOn) warn("Most nodes are silent, so their tasks are replaced one node at a time");
+        }
+
+        foreach (NodeId[] silent in expired.Chunk(NodesAtOnce))
         {
             string names = string.Join(", ", silent.Select(node => committed.GetNode(node)?.Name ?? node.ToString()));
             warn($"These nodes sent no heartbeat, and are marked as down: {names}");
@@ -62,7 +71,10 @@ public sealed class NodeSupervisor(Action<string, Action<WorkingTransaction>> su
     private void MarkDown(WorkingTransaction transaction, NodeId[] silent)
     {
         foreach (NodeId node in silent)
-            if (_liveness?.IsSilent(node, transaction.Now) != false) NodeStatusUpdates.MarkDown(transaction, node, "heartbeat failure");
+        {
+            if (_liveness?.IsSilent(node, transaction.Now) == false) continue;
+            NodeStatusUpdates.MarkDown(transaction, node, "heartbeat failure", _brake.TakeTurn(transaction.Now));
+        }
     }
 
     /// <summary>

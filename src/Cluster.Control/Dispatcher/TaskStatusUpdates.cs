@@ -56,8 +56,8 @@ public static class TaskStatusUpdates
             or TaskState.Complete or TaskState.Shutdown or TaskState.Failed or TaskState.Rejected;
 
     /// <summary>
-    /// Returns the new status, or null if the update is stale or changes nothing. A terminal state is final. A task's
-    /// process starts only once, so an update without a process id comes from an agent that had not checked yet, and
+    /// Returns the new status, or null if the update is stale or changes nothing. A terminal state is final. An update
+    /// without a process id comes from an agent that had not checked yet, and
     /// may have been overtaken by a later one.
     /// </summary>
     private static TaskStatus? Next(TaskStatus known, TaskStatus reported, WorkingTransaction transaction)
@@ -66,6 +66,7 @@ public static class TaskStatusUpdates
         TaskStatus next = reported with
         {
             Since = reported.State == known.State ? known.Since : transaction.Now,
+            LocalRestarts = RestartsOf(known, reported, transaction),
             Message = Cut(reported.Message),
             Error = Cut(reported.Error),
             StatedCause = transaction.Storable(reported.StatedCause),
@@ -74,10 +75,30 @@ public static class TaskStatusUpdates
             DrainingSince = reported.State.IsTerminal() || reported.DrainingSince.IsNone ? default
                 : known.DrainingSince.IsNone ? transaction.Now : known.DrainingSince,
         };
+        if (IsOvertaken(known, reported)) return null;
         bool isUnready = next is { State: TaskState.Running, IsReady: false, StatedCause: not TaskCause.Unspecified };
         ClusterTime unreadySince = known.UnreadySince.IsNone || known.Cause != next.Cause ? transaction.Now : known.UnreadySince;
         next = next with { UnreadySince = isUnready ? unreadySince : default };
         return next == known ? null : next;
+    }
+
+    /// <summary>A manager that had no leader may deliver a report of an exit after the container runs again.</summary>
+    private static bool IsOvertaken(TaskStatus known, TaskStatus reported)
+    {
+        if (known.LocalRestarts is not { } restarts) return false;
+        int count = reported.LocalRestarts?.Count ?? 0;
+        return reported.Cause switch
+        {
+            TaskCause.Exited => count < restarts.Count,
+            TaskCause.Restarting => count <= restarts.Count && known.IsReady,
+            _ => false,
+        };
+    }
+
+    private static LocalRestarts? RestartsOf(TaskStatus known, TaskStatus reported, StoreView view)
+    {
+        if (reported.LocalRestarts is not { } restarts || restarts.Count <= (known.LocalRestarts?.Count ?? 0)) return known.LocalRestarts;
+        return view.Cluster is { FeatureLevel: >= FeatureLevels.Fourth } ? restarts with { Reason = Cut(restarts.Reason) } : null;
     }
 
     /// <summary>

@@ -104,7 +104,7 @@ internal sealed class Rehearsal(LeaderView leader, IReadOnlyList<NodeRecord> fai
 
     private TaskStatus? NextStatus(TaskRecord task)
     {
-        if (task.DesiredState >= TaskState.Shutdown)
+        if (task.AssignedState >= TaskState.Shutdown)
         {
             return new() { State = TaskState.Shutdown };
         }

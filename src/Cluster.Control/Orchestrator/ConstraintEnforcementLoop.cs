@@ -18,6 +18,9 @@ internal sealed class ConstraintEnforcementLoop : IControlLoop
             case { After: NodeRecord after } when change.Before is not NodeRecord before || !NodeFacts.AreSame(before, after):
                 queue.Nodes.Add(after.Id);
                 break;
+            case { Before: TaskRecord { IsStandIn: true }, After: TaskRecord takenBack } when takenBack.IsCurrent():
+                queue.Services.Add(takenBack.ServiceId);
+                break;
 
             // Changes that happened during the update were deferred until its end.
             case { Before: ServiceRecord { Update: { IsGoingOn: true } or { IsPaused: true } }, After: ServiceRecord after }

@@ -1,3 +1,5 @@
+using TaskStatus = Cluster.Model.Objects.TaskStatus;
+
 namespace Cluster.Control.Orchestrator;
 
 /// <summary>
@@ -8,19 +10,11 @@ namespace Cluster.Control.Orchestrator;
 /// </summary>
 internal static class RestartPolicyRules
 {
-    /// <summary>The maximum back-off. A longer delay in the policy still applies.</summary>
-    public static readonly TimeSpan MaxBackOff = TimeSpan.FromMinutes(5);
-
-    /// <summary>A failure within this time after the task was allowed to start counts as immediate.</summary>
-    public static readonly TimeSpan Quick = TimeSpan.FromSeconds(10);
-
     /// <summary>An exit after a longer run than this is unrelated to earlier exits.</summary>
     public static readonly TimeSpan LongRun = TimeSpan.FromMinutes(10);
 
-    /// <summary>Attempts are counted up to this number; a policy that allows more is unlimited.</summary>
-    public const int MaxCountedAttempts = 1_000;
-
-    private static readonly TimeSpan SmallestBackOff = TimeSpan.FromSeconds(1);
+    /// <summary>A node that is back has reported its tasks within this time.</summary>
+    private static readonly TimeSpan ReportTime = TimeSpan.FromSeconds(30);
 
     /// <summary>
     /// Whether a task that has terminated, or whose node can no longer run it, should be replaced. A job's task is
@@ -34,22 +28,33 @@ internal static class RestartPolicyRules
         _ => false,
     };
 
-    public static bool CountsAttempts(RestartPolicy policy) => policy.MaxAttempts is > 0 and <= MaxCountedAttempts;
-
-    public static bool HasAttemptsLeft(RestartPolicy policy, RestartHistory? history, ClusterTime now)
+    /// <summary>Returns the policy that a node applies without a leader, or null if it must leave the task to one.</summary>
+    public static RestartPolicy? ForNode(StoreView view, ServiceRecord service, TaskTemplate template)
     {
-        if (!CountsAttempts(policy) || history is null) return true;
-        if (policy.Window <= TimeSpan.Zero) return history.Attempts.Count < policy.MaxAttempts;
-        return history.Attempts.Count(at => now - at <= policy.Window) < policy.MaxAttempts;
+        if (view.Cluster is not { FeatureLevel: >= FeatureLevels.Fourth }) return null;
+        if (service.Spec.Mode.IsJob() || StandInRules.HasCsiVolume(template)) return null;
+        return service.Spec.Restart.Condition == RestartCondition.None ? null : service.Spec.Restart;
+    }
+
+    /// <summary>Returns the times of a slot's attempts, including the restarts by the node of its ended task.</summary>
+    public static IEnumerable<ClusterTime> AttemptsOf(RestartHistory? history, TaskRecord ended)
+    {
+        IEnumerable<ClusterTime> attempts = history?.Attempts ?? [];
+        if (ended.Status.LocalRestarts is not { } local) return attempts;
+        ClusterTime at = local.LastAt < ended.Status.Since ? local.LastAt : ended.Status.Since;
+        return attempts.Concat(Enumerable.Repeat(at, Math.Min(local.Count, RestartLimits.MaxCountedAttempts)));
     }
 
     /// <summary>
-    /// Returns the history with one more attempt, trimmed to the number of attempts that the policy needs.
+    /// Whether a task has ended through no fault of its program: it was fenced, or was taken back from a node that then turned
+    /// out to have lost it.
     /// </summary>
-    public static RestartHistory WithAttempt(RestartPolicy policy, RestartHistory? history, SlotKey slot, ClusterTime now)
+    public static bool IsNodesFault(StoreView view, TaskRecord task, TaskStatus end)
     {
-        IEnumerable<ClusterTime> attempts = (history?.Attempts ?? []).Append(now);
-        return new(slot, attempts.TakeLast(policy.MaxAttempts).ToValueList());
+        if (end.Cause == TaskCause.Fenced) return true;
+        if (!task.ServesUntilReplaced || end.State != TaskState.Failed) return false;
+        if (view.GetNode(task.NodeId) is not { Status: { State: NodeState.Ready } node }) return false;
+        return end.Since - node.Since <= ReportTime;
     }
 
     /// <summary>Returns the restart delay for a task that exited on its own.</summary>
@@ -57,10 +62,7 @@ internal static class RestartPolicyRules
     {
         TimeSpan delay = policy.Delay > TimeSpan.Zero ? policy.Delay : TimeSpan.Zero;
         if (!FailedAtOnce(ended) || ended.StartAfter.IsNone) return delay;
-        TimeSpan own = ended.StartAfter - ended.Meta.CreatedAt;
-        TimeSpan doubled = own * 2 > SmallestBackOff ? own * 2 : SmallestBackOff;
-        if (doubled > MaxBackOff) doubled = MaxBackOff;
-        return doubled > delay ? doubled : delay;
+        return policy.BackOffAfter(ended.StartAfter - ended.Meta.CreatedAt);
     }
 
     /// <summary>
@@ -78,7 +80,7 @@ internal static class RestartPolicyRules
     private static bool FailedAtOnce(TaskRecord task)
     {
         if (task.Status.State == TaskState.Rejected) return true;
-        return task.Status.State == TaskState.Failed && task.Status.Since - AllowedAt(task) <= Quick;
+        return task.Status.State == TaskState.Failed && task.Status.Since - AllowedAt(task) <= RestartLimits.Quick;
     }
 
     private static ClusterTime AllowedAt(TaskRecord task) => task.StartAfter > task.Meta.CreatedAt ? task.StartAfter : task.Meta.CreatedAt;

@@ -145,7 +145,7 @@ internal sealed class RestartSupervisor(ControlLoopCaches caches) : IControlLoop
         foreach (TaskRecord task in transaction.TasksOfSlot(slot.ServiceId, slot.Slot))
         {
             context.Examined(1);
-            if (!task.IsCurrent() && StuckTaskLoop.IsStuck(transaction, task)) continue;
+            if (task.IsStandIn || (!task.IsCurrent() && StuckTaskLoop.IsStuck(transaction, task))) continue;
             if (task.IsCurrent()) (current, other) = (task, current);
             else if (task.HoldsNode() && !task.IsPrePull() && !IsLost(transaction, task)) othersRun = true;
         }

@@ -34,7 +34,7 @@ internal static class TaskReplacement
             return null;
         }
 
-        if (ended.Status.Cause == TaskCause.Fenced)
+        if (RestartPolicyRules.IsNodesFault(view, ended, ended.Status))
         {
             // The program has not failed, so this is neither an attempt nor an exit of a crash loop.
             isOver = !AwayFromNode(service, ended, waitForEnd, $"restart of {ended.Id}", context);
@@ -43,7 +43,8 @@ internal static class TaskReplacement
 
         SlotKey slot = WorkQueue.SlotOf(ended);
         RestartHistory? history = view.GetRestartHistory(slot);
-        if (!RestartPolicyRules.HasAttemptsLeft(policy, history, context.Now))
+        IEnumerable<ClusterTime> attempts = RestartPolicyRules.AttemptsOf(history, ended);
+        if (!policy.HasAttemptsLeft(attempts, context.Now))
         {
             Retire(ended, context);
             return new(
@@ -52,7 +53,7 @@ internal static class TaskReplacement
 
         isOver = false;
         Retire(ended, context);
-        if (RestartPolicyRules.CountsAttempts(policy)) context.Put(history, RestartPolicyRules.WithAttempt(policy, history, slot, context.Now));
+        if (policy.CountsAttempts()) context.Put(history, new RestartHistory(slot, [.. attempts.Append(context.Now).TakeLast(policy.MaxAttempts)]));
         ClusterTime startAfter = context.Now + RestartPolicyRules.DelayAfter(policy, ended);
         Make(
             service, ended, ended.Template, startAfter, waitForEnd || startAfter > context.Now ? TaskState.Ready : TaskState.Running,
@@ -63,7 +64,7 @@ internal static class TaskReplacement
     /// <summary>
     /// Replaces a task that its node can no longer run, without a delay and without counting an attempt. With
     /// <paramref name="waitForEnd"/>, the new task is prepared, and started once the slot's old tasks have stopped. A
-    /// task that was itself waiting passes on its remaining delay.
+    /// task that was itself waiting passes on its remaining delay, and <see cref="Dispatcher.EvictionBrake"/> may add one.
     /// </summary>
     /// <returns>Whether a new task was created.</returns>
     public static bool AwayFromNode(ServiceRecord service, TaskRecord old, bool waitForEnd, string reason, ReconcileContext context)
@@ -71,6 +72,7 @@ internal static class TaskReplacement
         Retire(old, context);
         if (!RestartPolicyRules.WantsSuccessor(service, old)) return false;
         ClusterTime startAfter = old.StartAfter.IsNone || old.StartAfter > context.Now ? old.StartAfter : context.Now;
+        startAfter = FindEvictionTime(service, old, context) ?? startAfter;
         bool wait = waitForEnd || startAfter > context.Now;
         (int, ClusterTime) ends = old.Status.State < TaskState.Running ? (old.EndedBefore, old.FirstEndedAt) : default;
         Make(service, old, old.Template, startAfter, wait ? TaskState.Ready : TaskState.Running, reason, context, ends: ends);
@@ -134,7 +136,17 @@ internal static class TaskReplacement
     /// <summary>Whether the task is pending with an error because no node or no address is available.</summary>
     public static bool HasNoPlace(TaskRecord task) => task is { Status.State: TaskState.New or TaskState.Pending, Status.Error.Length: > 0 };
 
-    public static void Retire(TaskRecord task, ReconcileContext context) => context.Put(task, task with { DesiredState = TaskState.Shutdown });
+    /// <summary>Gives a task up. One on a node that is down may continue as a stand-in (<see cref="StandInLoop"/>).</summary>
+    public static void Retire(TaskRecord task, ReconcileContext context) =>
+        context.Put(task, task with { DesiredState = TaskState.Shutdown, ServesUntilReplaced = StandInRules.MayBegin(context.View, task) });
+
+    /// <summary>An update does not wait for tasks with a delay, so its service gets none.</summary>
+    private static ClusterTime? FindEvictionTime(ServiceRecord service, TaskRecord old, ReconcileContext context)
+    {
+        if (service.Update is { IsGoingOn: true } or { IsPaused: true } || !StandInRules.MayBegin(context.View, old)) return null;
+        ClusterTime turn = context.View.GetNode(old.NodeId)!.Status.EvictAfter;
+        return turn > context.Now ? turn : null;
+    }
 
     /// <param name="waitsForOthers">Null inherits the value from the old task, which has it set if it was never allowed
     /// to start.</param>

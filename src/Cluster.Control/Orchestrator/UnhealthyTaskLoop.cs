@@ -73,7 +73,7 @@ internal sealed class UnhealthyTaskLoop : IControlLoop
             return task.UnhealthyAction == UnhealthyAction.Restart;
         }
 
-        return task.Status.Cause == TaskCause.Unhealthy || task.EndedBefore > 0;
+        return task.Status.Cause is TaskCause.Unhealthy or TaskCause.Restarting || task.EndedBefore > 0;
     }
 
     /// <summary>Returns when the task is restarted if nothing else changes.</summary>

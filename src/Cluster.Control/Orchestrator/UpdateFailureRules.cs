@@ -33,7 +33,7 @@ internal static class UpdateFailureRules
     /// <param name="task">The task before the change.</param>
     public static void NoteEnd(WorkingTransaction transaction, TaskRecord task, TaskStatus end)
     {
-        if (end.Cause == TaskCause.Fenced) return;
+        if (RestartPolicyRules.IsNodesFault(transaction, task, end)) return;
         bool isFirst = task.IsCurrent() && (task.StartAfter.IsNone || SlotChanges.IsFirst(transaction, task));
         if (transaction.GetService(task.ServiceId) is not { Removing: false, Update: { } update } service
             || (task.Template != service.Template && !task.IsPrePull()))

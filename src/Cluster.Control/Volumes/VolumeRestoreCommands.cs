@@ -43,7 +43,7 @@ public static class VolumeRestoreCommands
                 continue;
             }
 
-            transaction.Put(task with { DesiredState = TaskState.Shutdown });
+            transaction.Put(task with { DesiredState = TaskState.Shutdown, ServesUntilReplaced = false });
             if (NeedsSuccessor(transaction, service, task))
             {
                 transaction.Put(SuccessorOf(task, new TaskId(ids.Next()), transaction.Now));

@@ -39,6 +39,46 @@ public sealed class LostWorkerTests(SmallLabFixture fixture, ITestOutputHelper o
     public async Task Has_no_duplicate_when_a_worker_that_was_cut_off_is_healed() =>
         await IsReplacedAndBackAsync("cut", (lab, ct) => lab.CutAsync(Worker, ct), (lab, ct) => lab.HealAsync(Worker, ct));
 
+    [Fact]
+    public async Task Keeps_serving_from_a_silent_worker_and_takes_its_task_back() =>
+        await fixture.RunAsync(output, async (lab, ct) =>
+        {
+            const string Name = "silent";
+            const int Port = 8175;
+            var service = new WebService(lab, Name);
+            string[] create = ["service", "create", "--name", Name, "--constraint", $"node.hostname=={Worker}", "-p", $"{Port}:80", "lab/web:1"];
+            (await lab.ClusterAsync(create, ct)).OrThrow();
+            await lab.AnswersAsync("m1", Port, ct);
+            var before = await service.ContainerOnAsync(Worker, ct);
+
+            await NftAsync("table inet silent { chain out { type filter hook output priority 0; tcp dport 2377 reject with tcp reset; }; }");
+            try
+            {
+                await ServesUntilAsync("Shutdown");
+                await service.NodeIsAsync(Worker, "Down", ct);
+                Assert.Contains("until replaced", (await lab.ClusterAsync(["service", "ps", Name], ct)).Output, StringComparison.Ordinal);
+                (await lab.FetchAsync("m1", Port, ct)).OrThrow();
+            }
+            finally
+            {
+                await NftAsync("delete table inet silent");
+            }
+
+            await ServesUntilAsync("Running");
+            Assert.Equal(before.Id, Assert.Single(await service.RunningAsync(ct)).Id);
+            Assert.Equal(before, await service.ContainerOnAsync(Worker, ct));
+            await service.RemoveAsync(ct);
+
+            async Task NftAsync(string rules) => (await lab.ExecuteAsync(Worker, ["nft", rules], CancellationToken.None)).OrThrow();
+
+            Task ServesUntilAsync(string desired) => Eventually.HoldsAsync($"the task is desired {desired}", Eventually.Patience, async token =>
+            {
+                var tasks = await lab.TasksAsync(Name, token);
+                Assert.Equal("", (await lab.FetchAsync("m1", Port, token)).Errors);
+                return tasks.Any(task => task.Id == before.Id && task.DesiredState == desired) ? null : string.Join('\n', tasks);
+            }, ct);
+        });
+
     private async Task IsReplacedAndBackAsync(string name, Func<Lab, CancellationToken, Task> lose, Func<Lab, CancellationToken, Task> bringBack) =>
         await fixture.RunAsync(output, async (lab, ct) =>
         {

@@ -206,6 +206,7 @@ internal sealed class AgentNode
     {
         _world.Trace.Line(Name, $"container of {Short.Of(taskId)} ends by itself with {exitCode}");
         if (exitCode == 0) _world.Stacks?.Programs.Completed(_machine.Containers[taskId]);
+        if (exitCode != 0) Invariants.LocalRestartChecks.Crashed(_world, this, taskId);
         _isEndedFromOutside = true;
         _machine.End(taskId, new ContainerExit(exitCode, new DateTimeOffset(_world.Queue.Now.Ticks, TimeSpan.Zero), outOfMemory));
         _isEndedFromOutside = false;

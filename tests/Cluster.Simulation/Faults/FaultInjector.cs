@@ -219,8 +219,15 @@ internal sealed class FaultInjector(SimulationWorld world, Random random)
     {
         int direction = random.Next(4);
         List<(Endpoint, Endpoint)> ways = [];
-        if (direction != 0) ways.AddRange(world.Managers.Select(m => (m.Endpoint, agent.Endpoint)));
-        if (direction != 1) ways.AddRange(world.Managers.Select(m => (agent.Endpoint, m.Endpoint)));
+
+        // Now and then, the fault is near the managers, and spares only this agent. A draw would change all kept seeds.
+        bool isWide = world.Seed % 7 == 3 && Struck % 2 == 0;
+        foreach (AgentNode cut in isWide ? world.Agents.Where(other => other != agent) : [agent])
+        {
+            if (direction != 0) ways.AddRange(world.Managers.Select(m => (m.Endpoint, cut.Endpoint)));
+            if (direction != 1) ways.AddRange(world.Managers.Select(m => (cut.Endpoint, m.Endpoint)));
+        }
+
         return Cut(ways, 1, random.OneIn(3) ? 90 : 20);
     }
 

@@ -37,7 +37,7 @@ internal enum FaultKind
     MessagesLost,
     NetworkSlow,
 
-    /// <summary>An agent and the managers do not reach each other, in one direction or both.</summary>
+    /// <summary>An agent, or all but one, and the managers do not reach each other, in one direction or both.</summary>
     AgentCut,
     ConnectionReset,
     AgentCrash,

@@ -108,11 +108,17 @@ internal enum Breach
     /// <summary>The loops' caches are not what a rebuild gives.</summary>
     CachesDiffer,
 
-    /// <summary>A process was started twice for one task.</summary>
+    /// <summary>A process was started twice for one task, other than by a counted restart that its policy allows.</summary>
     ContainerTwice,
 
     /// <summary>An agent ended a container that the managers want.</summary>
     WantedRemoved,
+
+    /// <summary>A task of a silent node was given up too early, or serves although it must not.</summary>
+    StandInBroken,
+
+    /// <summary>A node without a leader has left a crashed container alone.</summary>
+    NotRestarted,
 
     /// <summary>A row refers to one that is not there, or changed in a way that nobody asked for.</summary>
     RowsInconsistent,

@@ -16,6 +16,9 @@ internal sealed class MachineChecks(SimulationWorld world)
     private readonly SortedSet<TaskId> _takenBack = [];
     private readonly HashSet<(TaskId, TaskId)> _together = [];
 
+    /// <summary>Each stored restart allows one more process.</summary>
+    private readonly HashSet<(TaskId, LocalRestarts)> _restarts = [];
+
     /// <summary>Both are to run, in one slot.</summary>
     public void AreTogether(TaskId one, TaskId other) => _together.Add((one, other));
 
@@ -54,6 +57,13 @@ internal sealed class MachineChecks(SimulationWorld world)
         world.Trace.Line(node.Name, $"container of {Short.Of(taskId)} runs");
         if (_takenBack.Contains(taskId)) return;
         int starts = node.Machine.Starts[taskId];
+        if (starts > 1 && node.Stored.Statuses.FirstOrDefault(one => one.TaskId == taskId)?.Status.LocalRestarts is { } restarts
+            && _restarts.Add((taskId, restarts)))
+        {
+            LocalRestartChecks.Restarted(world, node, taskId);
+            return;
+        }
+
         BreachException.Require(
             starts == 1 || _excused.Contains(taskId), Breach.ContainerTwice, $"{node.Name} has started {starts} processes for task {taskId}");
         if (world.History.Head.GetTask(taskId) is not { } task) return;
@@ -91,7 +101,7 @@ internal sealed class MachineChecks(SimulationWorld world)
         }
 
         BreachException.Require(
-            task.DesiredState > TaskState.Running || task.Status.State.IsTerminal(),
+            task.AssignedState > TaskState.Running || task.Status.State.IsTerminal(),
             Breach.WantedRemoved,
             $"{node.Name} ends the container of {Short.Of(world.History.Head, task)}, which is {task.Status.State} and desired {task.DesiredState}");
     }

@@ -64,6 +64,7 @@ internal sealed class RowChecks(SimulationWorld world)
         foreach ((ServiceId service, int slot) in slots) _slots.Check(before, state, service, slot);
         foreach (NodeId node in nodes) CheckNode(state, node);
         GlobalChecks.Check(world, batch, state);
+        SilentNodeChecks.Check(world, before, batch, state);
         JobChecks.Check(world, before, batch, state);
         if (world.HasMigrations) _migrations.Check(batch, state);
         else DependencyChecks.Check(world, before, batch, state);
@@ -139,7 +140,7 @@ internal sealed class RowChecks(SimulationWorld world)
             !before.Status.State.IsTerminal() || after.Status.State == before.Status.State, Breach.StateWentBack,
             $"v{batch.Version}: task {name} ended as {before.Status.State} and again as {after.Status.State}");
         BreachException.Require(
-            after.DesiredState >= before.DesiredState,
+            after.DesiredState >= before.DesiredState || (before.IsStandIn && after.DesiredState == TaskState.Running),
             Breach.StateWentBack,
             $"v{batch.Version}: task {name} is desired {after.DesiredState} after {before.DesiredState}");
         BreachException.Require(

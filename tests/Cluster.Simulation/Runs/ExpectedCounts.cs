@@ -42,6 +42,8 @@ internal static class ExpectedCounts
         "volume: task with its data",
         "volume: given up", "volume: forgotten with its service and node", "check: caches", "check: holdings", "check: idle loops",
         "check: histories of objects", "check: delivery in time",
+        "agent: restart without a leader", "silent node: task keeps serving", "silent node: task is taken back", "silent node: task is replaced",
+        "silent node: eviction is slowed",
     ];
 
     /// <summary>The same for the seeds with volumes.</summary>

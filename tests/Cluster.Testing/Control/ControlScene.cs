@@ -202,7 +202,7 @@ public sealed class ControlScene
     public static TaskState AgentGoal(TaskRecord task)
     {
         if (task.Status.State < TaskState.Assigned || task.Status.State.IsTerminal()) return task.Status.State;
-        return task.DesiredState switch
+        return task.AssignedState switch
         {
             TaskState.Ready or TaskState.Complete => TaskState.Ready,
             TaskState.Running => TaskState.Running,

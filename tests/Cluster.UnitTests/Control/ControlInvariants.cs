@@ -78,7 +78,7 @@ internal static class ControlInvariants
         {
             if (after.GetTask(old.Id) is not { } task || ReferenceEquals(task, old)) continue;
             Assert.True(task.Status.State >= old.Status.State, $"task {old.Id} went back from {old.Status.State} to {task.Status.State}");
-            Assert.True(task.DesiredState >= old.DesiredState, $"task {old.Id} is wanted again");
+            Assert.True(task.DesiredState >= old.DesiredState || old.IsStandIn, $"task {old.Id} is wanted again");
             Assert.True(old.NodeId.IsNone || old.NodeId == task.NodeId, $"task {old.Id} changed its node");
         }
     }

@@ -194,7 +194,8 @@ public sealed class RestartSupervisorTests
             scene.CurrentOf(web), t => Assert.Equal((good, TaskState.Running, TaskState.Assigned), (t.NodeId, t.DesiredState, t.Status.State)));
         Assert.Equal(2, scene.CurrentOf(web).Count);
 
-        // The node comes back: its old tasks are stopped there, and nothing is made anew.
+        // The node comes back after they run: its old tasks are stopped there, and nothing is made anew.
+        scene.AgentsObey();
         scene.SetState(bad, NodeState.Ready);
         scene.AgentsObey();
         Assert.All(scene.TasksOf(web).Where(t => t.NodeId == bad), t => Assert.Equal(TaskState.Shutdown, t.Status.State));

@@ -85,6 +85,7 @@ internal static class EndpointItems
                 NodeAddress = node.DataPathAddress,
                 Addresses = attached.Addresses,
                 TakesConnections = node.Status.State != NodeState.Down,
+                Absence = node.Status.State == NodeState.Down ? EndpointAbsence.ServesIfReachable : EndpointAbsence.None,
             }));
     }
 
@@ -110,10 +111,11 @@ internal static class EndpointItems
     {
         if (task is not { NodeId.IsNone: false, Addresses.IsEmpty: false } || task.Status.State < TaskState.Assigned || !task.IsLive()) return null;
         NodeRecord? node = view.GetNode(task.NodeId);
-        TaskTraffic traffic = task.DesiredState == TaskState.Running && node is { Status.State: not NodeState.Down }
-            ? TaskTraffic.Of(view.GetService(task.ServiceId), task)
-            : TaskTraffic.None;
+        bool isUp = node is { Status.State: not NodeState.Down };
+        TaskTraffic traffic = task.AssignedState == TaskState.Running ? TaskTraffic.Of(view.GetService(task.ServiceId), task) : TaskTraffic.None;
         bool works = task.Status.IsReady || task is { UnhealthyAction: UnhealthyAction.Serve, Status.Cause: TaskCause.AwaitingRestart };
+        EndpointAbsence absence = isUp ? EndpointAbsence.None : AbsenceOf(view, task, node, works && traffic.TakesConnections);
+        bool mayServe = isUp || absence == EndpointAbsence.ServesIfReachable;
         return new()
         {
             Id = task.Id,
@@ -122,12 +124,21 @@ internal static class EndpointItems
             NodeId = task.NodeId,
             NodeAddress = node is null ? default : node.DataPathAddress,
             Addresses = task.Addresses,
-            TakesConnections = works && traffic.TakesConnections,
-            IsOnlyRouted = works && traffic is { TakesConnections: false, TakesRequests: true },
-            CanaryShare = works ? traffic.CanaryShare : 0,
-            IsOpening = task.Status.IsOpening && traffic.TakesConnections,
+            TakesConnections = isUp && works && traffic.TakesConnections,
+            Absence = absence,
+            IsOnlyRouted = isUp && works && traffic is { TakesConnections: false, TakesRequests: true },
+            CanaryShare = works && mayServe ? traffic.CanaryShare : 0,
+            IsOpening = isUp && task.Status.IsOpening && traffic.TakesConnections,
             Hostname = HostnameOf(view, task, node),
         };
+    }
+
+    /// <summary>A task serves from the change that marks its node as down, before any loop has made it a stand-in.</summary>
+    private static EndpointAbsence AbsenceOf(StoreView view, TaskRecord task, NodeRecord? node, bool tookConnections)
+    {
+        if (node is null || task.AssignedState > TaskState.Running) return EndpointAbsence.Replaced;
+        bool mayServe = tookConnections && !Orchestrator.StandInRules.HasCsiVolume(view.GetTemplate(task.Template));
+        return mayServe ? EndpointAbsence.ServesIfReachable : EndpointAbsence.None;
     }
 
     private static string HostnameOf(StoreView view, TaskRecord task, NodeRecord? node)

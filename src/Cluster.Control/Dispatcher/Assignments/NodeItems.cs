@@ -73,7 +73,7 @@ internal sealed record NodeItems(ItemGroup Items, ValueList<NetworkId> Networks,
 
     /// <summary>
     /// Adds the nodes whose own items the change affects: nodes of tasks that changed beyond their agent's report,
-    /// nodes of services whose stop periods or container-visible labels changed, and a node whose name or container
+    /// nodes of services whose stop periods, restart policy or container-visible labels changed, and a node whose name or container
     /// attachments changed.
     /// </summary>
     public static void AddConcerned(StoreView view, Change change, HashSet<NodeId> nodes)
@@ -96,6 +96,12 @@ internal sealed record NodeItems(ItemGroup Items, ValueList<NetworkId> Networks,
                 }
 
                 break;
+            case { Row: RestartHistory { Key: var slot } }:
+                nodes.UnionWith(view.TasksOfSlot(slot.ServiceId, slot.Slot).Select(static task => task.NodeId).Where(static id => !id.IsNone));
+                break;
+            case { Before: ClusterRecord before, After: ClusterRecord after } when before.FeatureLevel != after.FeatureLevel:
+                nodes.UnionWith(view.Nodes.Select(static node => node.Id));
+                break;
             case { Table: Table.CsiVolumes }:
                 Csi.CsiAssignments.AddConcerned(change, nodes);
                 break;
@@ -104,7 +110,7 @@ internal sealed record NodeItems(ItemGroup Items, ValueList<NetworkId> Networks,
                 nodes.Add(node.Id);
                 break;
             case { Before: ServiceRecord before, After: ServiceRecord after }
-                when StopPeriods.Of(before.Spec.Container) != StopPeriods.Of(after.Spec.Container):
+                when StopPeriods.Of(before.Spec.Container) != StopPeriods.Of(after.Spec.Container) || before.Spec.Restart != after.Spec.Restart:
                 nodes.UnionWith(view.TasksOfService(after.Id).Select(static task => task.NodeId).Where(static id => !id.IsNone));
                 break;
             case { Before: ServiceRecord before, After: ServiceRecord after } when before.Spec.Labels != after.Spec.Labels:
@@ -130,7 +136,7 @@ internal sealed record NodeItems(ItemGroup Items, ValueList<NetworkId> Networks,
     private static ValueList<ContainerAttachment> AttachmentsOf(object? node) => (node as NodeRecord)?.Description.Attachments ?? [];
 
     private static bool IsNews(StoreView view, TaskRecord before, TaskRecord after) =>
-        before.NodeId != after.NodeId || before.ShownDesiredState != after.ShownDesiredState || IsIn(before) != IsIn(after)
+        before.NodeId != after.NodeId || before.AssignedState != after.AssignedState || IsIn(before) != IsIn(after)
             || before.Addresses.Count < after.Addresses.Count || before.UnhealthyAction != after.UnhealthyAction
             || (before.IsLive() != after.IsLive() && HasNeeds(view, after));
 
@@ -144,6 +150,8 @@ internal sealed record NodeItems(ItemGroup Items, ValueList<NetworkId> Networks,
     private static TaskAssignment? Assign(StoreView view, TaskRecord task)
     {
         if (!IsIn(task) || view.GetService(task.ServiceId) is not { } service || view.GetTemplate(task.Template) is not { } template) return null;
+        RestartPolicy? restart = Orchestrator.RestartPolicyRules.ForNode(view, service, template);
+        RestartHistory? history = restart?.CountsAttempts() == true ? view.GetRestartHistory(WorkQueue.SlotOf(task)) : null;
         return new()
         {
             TaskId = task.Id,
@@ -153,13 +161,15 @@ internal sealed record NodeItems(ItemGroup Items, ValueList<NetworkId> Networks,
             Slot = task.SlotNode.IsNone ? task.Slot : 0,
             NodeName = view.GetNode(task.NodeId)?.Spec.Name ?? "",
             Template = template,
-            DesiredState = task.IsPrePull() ? TaskState.Ready : task.ShownDesiredState,
+            DesiredState = task.IsPrePull() ? TaskState.Ready : task.AssignedState,
             ObservedState = task.Status.State,
             HostPorts = task.HostPorts,
             Addresses = task.Addresses,
             Generic = task.Generic,
             Volumes = task.Volumes,
             RestartsIfUnhealthy = task.UnhealthyAction == UnhealthyAction.Restart,
+            Restart = restart,
+            UsedAttempts = history is null ? 0 : restart!.CountUsed(history.Attempts, task.Meta.CreatedAt),
             CsiMounts = Csi.CsiAssignments.Of(view, task),
             StopPeriods = StopPeriods.Of(service.Spec.Container) is var periods && periods != StopPeriods.Of(template.Container) ? periods : null,
         };

@@ -31,6 +31,9 @@ public interface IRouteProxy
     /// <summary>Has the proxy send test requests to these tasks when it is next asked. Later counters have the results.</summary>
     void Probe(IReadOnlyList<string> taskIds);
 
+    /// <summary>Names the services whose responses decide about an update now. Ejecting their tasks would hide failures.</summary>
+    void UseJudgedServices(IReadOnlyList<string> names);
+
     /// <summary>Reads the access log, also while no proxy runs.</summary>
     Task SearchLogAsync(
         Api.V1.NodeRouteLogQuery query, Api.RouteLogs.RouteLogFilter filter, Func<Api.V1.RouteLogBatch, Task> send, CancellationToken ct);

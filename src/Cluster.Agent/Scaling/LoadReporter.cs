@@ -28,6 +28,7 @@ internal sealed class LoadReporter(
     public void Watch(IReadOnlyList<WatchedService> services)
     {
         _watched = services;
+        options.Proxy?.UseJudgedServices([.. services.Where(static one => one.WantsProbes).Select(static one => one.Name)]);
         ReportNow();
     }
 
@@ -41,6 +42,7 @@ internal sealed class LoadReporter(
         finally
         {
             if (options.Proxy is { } known) known.RequestWaits -= ReportNow;
+            options.Proxy?.UseJudgedServices([]);
         }
     }
 

@@ -4,8 +4,8 @@ using Microsoft.AspNetCore.Http;
 namespace Cluster.Proxy.Edge;
 
 /// <summary>
-/// Tells load balancers whether to send clients to this node. It ignores managers and tasks: their failure would take
-/// all nodes out at once. One caller at a time updates it.
+/// Tells load balancers whether to send clients to this node. Faults of tasks and paths count only in comparison with
+/// peers, because they may hit all nodes at once. One caller at a time updates it.
 /// </summary>
 internal sealed class HealthEndpoint
 {
@@ -24,9 +24,10 @@ internal sealed class HealthEndpoint
         };
     }
 
-    public Task RespondAsync(HttpContext context)
+    public Task RespondAsync(HttpContext context, PeerComparison peers, RouteMap map)
     {
-        string? problem = _problem;
+        string? problem = _problem ?? peers.FindProblem();
+        peers.Report(context, map);
         string text = $"{problem ?? "ok"}\n";
         HttpResponse response = context.Response;
         response.StatusCode = problem is null ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;

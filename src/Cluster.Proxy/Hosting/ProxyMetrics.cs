@@ -32,6 +32,8 @@ internal static class ProxyMetrics
             "cluster_route_task_errors_total", "Requests to a task that got 5xx or no response.", tasks.Select(Errors));
         text.Counter("cluster_route_task_connections_total", "TCP and passed-through connections to a task.",
             tasks.Select(Connections));
+        text.Gauge("cluster_route_task_ejected", "1 while this node's proxy avoids a task that times out or gives gateway errors.",
+            tasks.Select(static task => new Sample(task.Ejected ? 1 : 0, LabelsOf(task))));
         text.Histogram("cluster_route_task_response_seconds", "Time until the headers of a task's response.",
             Counters.Bounds, tasks.Select(Times));
     }

@@ -13,6 +13,7 @@ using Cluster.Rpc.Server.Listening;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
@@ -39,6 +40,7 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
     private readonly AccessLog _accessLog = new(time);
     private readonly List<Task> _closing = [];
     private readonly HealthEndpoint _health = new();
+    private readonly ServingMonitor _monitor = new(time);
     private readonly StepFactory _steps = new();
     private Dictionary<string, TaskPool> _pools = [];
     private Dictionary<string, string> _contents = [];
@@ -77,6 +79,7 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
             Counters = { request.ReadCounters ? _pools.Values.SelectMany(static pool => pool.ReadCounters()) : [] },
         };
         _health.Update(new(request.Stopping, IsDrained: !_assigned.DrainedNodes.IsEmpty, HasSecrets: _contents.Count > 0), map, _servers.Keys);
+        _monitor.Update(request, map, _edge.HealthPort > 0 ? endpointOf(_edge.HealthPort).Port : 0);
 
         // Afterwards, so that the counters do not show a test request as an open request.
         if (request.ProbeTaskIds.Count > 0) Probe([.. request.ProbeTaskIds]);
@@ -96,6 +99,7 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
     public async ValueTask DisposeAsync()
     {
         await Task.WhenAll([.. _closing, .. _servers.Values.Select(CloseAsync)]);
+        await _monitor.DisposeAsync();
         foreach (TaskPool pool in _pools.Values) pool.Clear();
         _steps.Dispose();
         await _accessLog.DisposeAsync();
@@ -183,12 +187,14 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
             kestrel.Listen(endpoint, listen => Serve(listen, port));
         });
         WebApplication server = builder.Build();
-        server.Run(port is not (RouteSpec.HttpPort or RouteSpec.HttpsPort) ? _health.RespondAsync : new RequestHandler(
+        server.Run(port is not (RouteSpec.HttpPort or RouteSpec.HttpsPort) ? RespondToHealthCheckAsync : new RequestHandler(
             () => _map, () => _secrets, () => _edge,
             server.Services.GetRequiredService<IHttpForwarder>(), time) { Log = _accessLog }.HandleAsync);
         await server.StartAsync(CancellationToken.None);
         return server;
     }
+
+    private Task RespondToHealthCheckAsync(HttpContext context) => _health.RespondAsync(context, _monitor.Peers, _map);
 
     private static Socket Bind(IPEndPoint endpoint)
     {

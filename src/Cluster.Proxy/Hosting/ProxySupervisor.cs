@@ -8,29 +8,30 @@ using Cluster.Api.Codec;
 using Cluster.Metrics;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
+using Cluster.Rpc.Server.Listening;
 using Google.Protobuf;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Proxy.Hosting;
 
 /// <summary>
-/// Runs in clusterd. It starts the proxy's process while there are routes, adopts one that runs, replaces one of
-/// another
-/// version, and sends it the newest routes and secrets. Without routes it does nothing and has no timer.
+/// Runs in clusterd. It starts the proxy's process while there are routes, adopts one that runs, replaces one that hangs or is of
+/// another version, and sends it the newest routes and secrets. Without routes it does nothing and has no timer.
 /// </summary>
 /// <param name="directory">Holds the proxy's socket and its last error output.</param>
 /// <param name="program">The path of clusterd.</param>
 public sealed partial class ProxySupervisor(string directory, string program, TimeProvider time, ILogger logger)
     : IRouteProxy
 {
-    private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(2), StartPause = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(30),
+    private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(1), StartPause = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(30),
         CountersTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>Enough for three failed health checks at intervals of 3 s.</summary>
     private static readonly TimeSpan StopNotice = TimeSpan.FromSeconds(10);
 
     private readonly string _version = $"{program} {File.GetLastWriteTimeUtc(program).Ticks}";
+    private readonly HangDetector _hangs = new(time);
     private readonly Channel<bool> _news =
         Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
     private volatile IReadOnlyList<RoutedService>? _routes;
@@ -39,7 +40,10 @@ public sealed partial class ProxySupervisor(string directory, string program, Ti
     private TaskCompletionSource<V1.ProxyStatus>? _counters;
     private IReadOnlyList<string>? _toProbe;
     private NetworkStream? _connection;
-    private object? _sentRoutes, _sentSecrets;
+    private volatile V1.ProxyPaths _paths = new();
+    private volatile IReadOnlyList<string> _judged = [];
+    private int _processId;
+    private object? _sentRoutes, _sentSecrets, _sentPaths;
     private WakeSocket? _wake;
     private volatile bool _isStopping;
 
@@ -59,7 +63,15 @@ public sealed partial class ProxySupervisor(string directory, string program, Ti
         _news.Writer.TryWrite(true);
     }
 
-    public void UsePaths(Model.Paths.NodePaths paths) => _news.Writer.TryWrite(true);
+    public void UsePaths(Model.Paths.NodePaths paths)
+    {
+        V1.ProxyPaths summary = Edge.NodeImpairment.Summarize(paths);
+        if (summary.Equals(_paths)) return;
+        _paths = summary;
+        _news.Writer.TryWrite(true);
+    }
+
+    public void UseJudgedServices(IReadOnlyList<string> names) => _judged = names;
 
     public void UseSecrets(IReadOnlyList<SecretContent> secrets)
     {
@@ -134,19 +146,17 @@ public sealed partial class ProxySupervisor(string directory, string program, Ti
 
     private async Task<V1.ProxyStatus> TryReconcileAsync(IReadOnlyList<RoutedService> routes, CancellationToken ct)
     {
-        using CancellationTokenSource timeout = new(AnswerTimeout, time);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, ct);
         try
         {
-            return await ReconcileAsync(routes, either.Token);
+            return await ReconcileAsync(routes, ct);
         }
         catch (Exception e) when (!ct.IsCancellationRequested
-            && e is IOException or UnauthorizedAccessException or Win32Exception or OperationCanceledException
+            && e is IOException or UnauthorizedAccessException or Win32Exception or TimeoutException
                 or ArgumentException)
         {
             Disconnect();
             return new() { Problems =
-                { e is OperationCanceledException
+                { e is TimeoutException
                     ? "the proxy does not respond" : $"the proxy is not running: {e.Message}" } };
         }
     }
@@ -154,7 +164,7 @@ public sealed partial class ProxySupervisor(string directory, string program, Ti
     private async Task<V1.ProxyStatus> ReconcileAsync(IReadOnlyList<RoutedService> routes, CancellationToken ct)
     {
         V1.ProxyStatus? status = _connection is not null || await TryConnectAsync(ct)
-            ? await ExchangeAsync(routes, ct)
+            ? await ExchangeOrKillAsync(routes, ct)
             : null;
         if (routes.Count == 0)
         {
@@ -168,7 +178,23 @@ public sealed partial class ProxySupervisor(string directory, string program, Ti
             || !routes.Any(static routed => routed.Service.Routes.Any(static route => route.EndsTls));
         if (status is not null && (status.Program == _version || !canReplace)) return status;
         await LaunchAsync(ct);
-        return await ExchangeAsync(routes, ct) ?? throw Ended();
+        return await ExchangeOrKillAsync(routes, ct) ?? throw Ended();
+    }
+
+    /// <summary>Returns null if the process has gone. One that hangs is killed, or it would keep its share of the ports.</summary>
+    private async Task<V1.ProxyStatus?> ExchangeOrKillAsync(IReadOnlyList<RoutedService> routes, CancellationToken ct)
+    {
+        try
+        {
+            return await _hangs.WatchAsync(_processId, token => ExchangeAsync(routes, token), ct);
+        }
+        catch (TimeoutException hang) when (_processId > 0)
+        {
+            LogHung(logger, _processId, hang.Message);
+            using Process process = Process.GetProcessById(_processId);
+            process.Kill();
+            return null;
+        }
     }
 
     private async Task<V1.ProxyStatus?> ExchangeAsync(IReadOnlyList<RoutedService> routes, CancellationToken ct)
@@ -179,6 +205,10 @@ public sealed partial class ProxySupervisor(string directory, string program, Ti
             new() { ReadCounters = counters is not null, Routes = routes == _sentRoutes ? null : Encode(routes) };
         request.AccessLogDirectory = Path.GetFullPath(AccessLogDirectory);
         request.Stopping = _isStopping;
+        request.JudgedServices.Add(_judged);
+        V1.ProxyPaths paths = _paths;
+        request.Paths = ReferenceEquals(paths, _sentPaths) ? null : paths;
+        _sentPaths = paths;
         request.ProbeTaskIds.Add(Interlocked.Exchange(ref _toProbe, null) ?? []);
         if (secrets is not null && secrets != _sentSecrets)
         {
@@ -231,9 +261,11 @@ public sealed partial class ProxySupervisor(string directory, string program, Ti
         };
         using Process process = proxy.Start();
         LogStarted(logger, process.Id);
+        long began = time.GetTimestamp();
         while (!await TryConnectAsync(ct))
         {
             if (process.HasExited) throw Ended();
+            if (time.GetElapsedTime(began) > StartTimeout) throw new TimeoutException();
             await Task.Delay(StartPause, time, ct);
         }
     }
@@ -254,6 +286,7 @@ public sealed partial class ProxySupervisor(string directory, string program, Ti
         try
         {
             await socket.ConnectAsync(new UnixDomainSocketEndPoint(ProxyProgram.SocketPath(directory)), ct);
+            _processId = ConnectionPeer.ProcessOf(socket);
             _connection = new NetworkStream(socket, ownsSocket: true);
             return true;
         }
@@ -268,6 +301,7 @@ public sealed partial class ProxySupervisor(string directory, string program, Ti
     {
         _connection?.Dispose();
         (_connection, _sentRoutes, _sentSecrets) = (null, null, null);
+        _sentPaths = null;
     }
 
     private void Report(V1.ProxyStatus status)
@@ -278,6 +312,9 @@ public sealed partial class ProxySupervisor(string directory, string program, Ti
 
     [LoggerMessage(Level = LogLevel.Information, Message = "clusterd starts the proxy for routes as process {Pid}")]
     private static partial void LogStarted(ILogger logger, int pid);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "clusterd replaces the proxy for routes, process {Pid}: {Reason}")]
+    private static partial void LogHung(ILogger logger, int pid, string reason);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Not all routes are served: {Problem}")]
     private static partial void LogProblem(ILogger logger, string problem);

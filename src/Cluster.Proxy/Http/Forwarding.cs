@@ -1,4 +1,5 @@
 using System.Net.Http.Headers;
+using Cluster.Proxy.Outliers;
 using Cluster.Proxy.Routing;
 using Microsoft.AspNetCore.Http;
 using Yarp.ReverseProxy.Forwarder;
@@ -43,6 +44,9 @@ internal sealed class Forwarding(ProxiedRequest proxied, HttpContext context, Li
     /// <summary>The only task that may get the request again, or null if any may.</summary>
     private Backend? _only;
 
+    /// <summary>Null if the service has no other task.</summary>
+    private ResponseWatch? _watch;
+
     public static Task RunAsync(ProxiedRequest request) => new Forwarding(request, request.Http, request.Route!, request.Time).RunAsync();
 
     private async Task RunAsync()
@@ -50,6 +54,7 @@ internal sealed class Forwarding(ProxiedRequest proxied, HttpContext context, Li
         HttpRequest request = context.Request;
         bool isGrpc = proxied.IsGrpc, isUpgrade = proxied.IsUpgrade, hasBody = proxied.HasBody;
         bool isSmall = !isUpgrade && !hasBody;
+        bool isRepeatable = isSmall && request.Method is "GET" or "HEAD" or "OPTIONS";
         bool isStream = isGrpc || isUpgrade || request.Headers.Accept.ToString().Contains(ResponseStreams.EventType, StringComparison.Ordinal);
         TimeSpan timeout = route.Spec.Timeout > TimeSpan.Zero ? route.Spec.Timeout : isStream
             ? StreamTimeout
@@ -64,7 +69,7 @@ internal sealed class Forwarding(ProxiedRequest proxied, HttpContext context, Li
         string reason = "the service has no healthy task";
         for (int attempt = 0; attempt < MaxAttempts
             && await route.Tasks.Waiting.PassAsync(route.Spec.Port, context.RequestAborted)
-            && route.Tasks.Acquire(attempt == 0 ? _cookie : _only?.Cookie) is { } task; attempt++)
+            && route.Tasks.Acquire(route.Spec.Port, attempt == 0 ? _cookie : _only?.Cookie) is { } task; attempt++)
         {
             if (_only is not null && task != _only)
             {
@@ -75,15 +80,25 @@ internal sealed class Forwarding(ProxiedRequest proxied, HttpContext context, Li
             context.Response.StatusCode = StatusCodes.Status200OK;
             proxied.Backend = task;
             _attemptBegan = time.GetTimestamp();
+            _watch = Watch(task, mayRepeat: isRepeatable && attempt + 1 < MaxAttempts);
             ForwarderError error;
             try
             {
                 // The transformer replaces this prefix.
-                error = await proxied.Forwarder.SendAsync(context, "http://task/", task.ClientFor(kind), config, this);
+                error = await proxied.Forwarder.SendAsync(
+                    context, "http://task/", task.ClientFor(kind), config, this, _watch?.Withdrawal ?? CancellationToken.None);
             }
             finally
             {
+                _watch?.Dispose();
                 task.Release();
+            }
+
+            if (_watch is { IsWithdrawn: true })
+            {
+                task.Counters.Error();
+                _unanswered++;
+                continue;
             }
 
             if (error == ForwarderError.None) return;
@@ -107,31 +122,43 @@ internal sealed class Forwarding(ProxiedRequest proxied, HttpContext context, Li
             if (failure is BadHttpRequestException) break;
             if (status >= StatusCodes.Status500InternalServerError) task.Counters.Error();
             bool isUnsent = failure is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError };
-            if (error != ForwarderError.Request
-                || !(isUnsent || (isSmall && request.Method is "GET" or "HEAD" or "OPTIONS"))) break;
+            if (!isUnsent && error is ForwarderError.Request or ForwarderError.RequestTimedOut) CountFailure(task);
+            if (error != ForwarderError.Request || !(isUnsent || isRepeatable)) break;
             if (RequestDelivery.MayHaveArrived(_sent, failure)) _unanswered++;
-            if (!MayTryAnotherTask()) _only = task;
+            if (!MayTryAnotherTask(_unanswered)) _only = task;
         }
 
         await (proxied.Backend is null ? proxied.ExplainAsync(status, reason) : proxied.RespondAsync(status, reason));
     }
+
+    private ResponseWatch? Watch(Backend task, bool mayRepeat)
+    {
+        if (route.Tasks.Count < 2) return null;
+        bool isSticky = task.Cookie == _cookie;
+        bool mayWithdraw = mayRepeat && !isSticky && MayTryAnotherTask(_unanswered + 1);
+        return new(task, route, route.Tasks.Times.LimitFor(context.Request), mayWithdraw, time);
+    }
+
+    private void CountFailure(Backend task) => route.Tasks.Outliers.AddFailure(task, route, proxied.Client);
 
     /// <summary>For the task it is a slow response. For the service it is a failure, unless it may have been a long poll.</summary>
     private void CountAbandoned(Backend task, bool mayTimeOut)
     {
         TimeSpan waited = time.GetElapsedTime(_attemptBegan);
         if (waited >= LeastAbandoned) task.Counters.Response(StatusCodes.Status499ClientClosedRequest, waited);
+        route.Tasks.Outliers.Suspect(task, route);
         if (!mayTimeOut || waited < LeastTimeout || !route.Tasks.Times.IsOverdue(context.Request, waited)) return;
         route.Tasks.Counters.Response(StatusCodes.Status499ClientClosedRequest, waited);
         route.Tasks.Counters.Error();
+        CountFailure(task);
     }
 
     /// <summary>
     /// A URL that the service has responded to recently is harmless. Any other goes to at most two tasks, and never to the
     /// last one.
     /// </summary>
-    private bool MayTryAnotherTask() =>
-        _unanswered == 0 || route.Tasks.Answered.Contains(proxied.Target) || (_unanswered == 1 && route.Tasks.Count > 2);
+    private bool MayTryAnotherTask(int unanswered) =>
+        unanswered == 0 || route.Tasks.Answered.Contains(proxied.Target) || (unanswered == 1 && route.Tasks.Count > 2);
 
     public override async ValueTask TransformRequestAsync(
         HttpContext httpContext, HttpRequestMessage proxyRequest, string destinationPrefix,
@@ -156,13 +183,16 @@ internal sealed class Forwarding(ProxiedRequest proxied, HttpContext context, Li
     public override async ValueTask<bool> TransformResponseAsync(
         HttpContext httpContext, HttpResponseMessage? proxyResponse, CancellationToken cancellationToken)
     {
-        if (proxyResponse is null) return false;
+        _watch?.Dispose();
+        if (proxyResponse is null || _watch is { IsWithdrawn: true }) return false;
         ResponseFraming.Repair(proxyResponse);
         Upgrades.Check(proxyResponse, _sent!);
         await base.TransformResponseAsync(httpContext, proxyResponse, cancellationToken);
         Backend task = proxied.Backend!;
         _isAnswered = true;
         route.Tasks.Answered.Add(proxied.Target);
+        if (OutlierDetector.IsGatewayError((int)proxyResponse.StatusCode)) CountFailure(task);
+        else route.Tasks.Outliers.AddSuccess(task);
         long now = time.GetTimestamp();
         route.Tasks.Times.Add(httpContext.Request, time.GetElapsedTime(_attemptBegan, now));
         task.Counters.Response((int)proxyResponse.StatusCode, time.GetElapsedTime(_attemptBegan, now));

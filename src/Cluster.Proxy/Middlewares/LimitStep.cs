@@ -60,7 +60,7 @@ internal sealed class LimitStep(string option, string key, Func<RateLimiter> cre
     }
 
     /// <summary>One IPv6 client has a whole /64.</summary>
-    private static UInt128 KeyOf(IPAddress client)
+    public static UInt128 KeyOf(IPAddress client)
     {
         byte[] bytes = client.GetAddressBytes();
         return bytes.Length == sizeof(uint)

@@ -91,7 +91,8 @@ internal sealed class UpstreamClient : IDisposable
     {
         for (
             int attempt = 1;
-            await tasks.Waiting.PassAsync(request.Url.Port, ct) && tasks.Acquire(null) is { } task;
+            await tasks.Waiting.PassAsync(request.Url.Port, ct)
+                && tasks.Acquire(request.Url.Port, cookie: null) is { } task;
             attempt++
         )
         {

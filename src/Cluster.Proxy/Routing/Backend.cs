@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 using Cluster.Proxy.Http;
+using Cluster.Proxy.Outliers;
 using Cluster.Proxy.Uploads;
 
 namespace Cluster.Proxy.Routing;
@@ -19,16 +20,17 @@ internal sealed class Backend
     /// </summary>
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromMilliseconds(1500);
 
-    private static readonly TimeSpan SuspectTime = TimeSpan.FromSeconds(5);
-
     private readonly TimeProvider _time;
     private readonly Lazy<HttpMessageInvoker>[] _clients;
+    private readonly CancellationTokenSource _leaving = new();
+    private readonly ClosedPorts _closed;
     private int _references = 1;
-    private long _failedAt;
 
     public Backend(string id, string host, TimeProvider time)
     {
         (Id, _time, Host) = (id, time, host);
+        _closed = new(time);
+        Probe = new(this, time);
         Cookie = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(id)), 0, 8);
         _clients = [.. Enum.GetValues<RequestKind>().Select(kind => new Lazy<HttpMessageInvoker>(() => CreateClient(kind)))];
     }
@@ -46,15 +48,23 @@ internal sealed class Backend
 
     public Counters Counters { get; } = new();
 
-    /// <summary>Only for the thread that updates the pool.</summary>
-    public TaskProbe Probe => field ??= new(this, _time);
+    public TaskProbe Probe { get; }
+
+    public TaskHistory History { get; } = new();
 
     public int Load => _references;
 
-    /// <summary>
-    /// Whether a connection has failed lately. The task then gets requests only if all others have too.
-    /// </summary>
-    public bool IsSuspect => _failedAt is not 0 and var at && _time.GetElapsedTime(at) < SuspectTime;
+    /// <summary>Whether the task has left a pool that has others.</summary>
+    public bool HasLeft => _leaving.IsCancellationRequested;
+
+    /// <summary>Whether the latest connection to the port has failed.</summary>
+    public bool IsClosed(int port) => _closed.Contains(port);
+
+    /// <summary>Whether the task gets requests for the port only if all others are avoided too.</summary>
+    public bool IsAvoided(int port) => History.IsEjected || IsClosed(port);
+
+    /// <summary>Fails the connections that are still being opened, so that their requests go to other tasks.</summary>
+    public void Leave() => _leaving.Cancel();
 
     public HttpMessageInvoker ClientFor(RequestKind kind) => _clients[(int)kind].Value;
 
@@ -83,7 +93,7 @@ internal sealed class Backend
         IPAddress address = IPAddress.Parse(Host);
         Socket socket = new(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         using CancellationTokenSource timeout = new(ConnectTimeout, _time);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, ct);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _leaving.Token, ct);
         try
         {
             socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
@@ -91,16 +101,30 @@ internal sealed class Backend
             socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, isSmall ? 1 : 3);
             if (isSmall) socket.SetRawSocketOption(TcpLevel, UserTimeout, BitConverter.GetBytes(3000));
             await socket.ConnectAsync(address, port, either.Token);
-            _failedAt = 0;
+            _closed.Remove(port);
             return socket;
         }
         catch (Exception e) when (e is SocketException or OperationCanceledException)
         {
             socket.Dispose();
             ct.ThrowIfCancellationRequested();
-            _failedAt = _time.GetTimestamp();
+            _closed.Add(port);
             if (e is SocketException) throw;
-            throw new SocketException((int)SocketError.TimedOut);
+            throw new SocketException((int)(HasLeft ? SocketError.OperationAborted : SocketError.TimedOut));
+        }
+    }
+
+    /// <summary>Opens a connection and closes it, which updates <see cref="IsClosed"/>.</summary>
+    public async Task<bool> AcceptsAsync(int port)
+    {
+        try
+        {
+            using Socket socket = await ConnectAsync(port, isSmall: true, CancellationToken.None);
+            return true;
+        }
+        catch (SocketException)
+        {
+            return false;
         }
     }
 
@@ -112,7 +136,7 @@ internal sealed class Backend
         }
         catch (Exception) when (!ct.IsCancellationRequested)
         {
-            _failedAt = _time.GetTimestamp();
+            _closed.Add(context.DnsEndPoint.Port);
             throw;
         }
     }

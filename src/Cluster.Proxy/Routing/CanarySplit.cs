@@ -24,14 +24,18 @@ internal sealed class CanarySplit(Backend[] canaries, Backend[] others, int shar
         return sides.Count == 2 ? new([.. sides[true]], [.. sides[false]], share) : null;
     }
 
-    /// <summary>The other side stands in while all tasks of one side refuse connections.</summary>
-    public Backend Choose()
+    public bool IsCanary(Backend task) => canaries.Contains(task);
+
+    /// <summary>The other side stands in while all tasks of one side are avoided.</summary>
+    public Backend Choose(int port)
     {
         bool isCanary = Interlocked.Add(ref _position, Stride) < _limit;
-        Backend chosen = Choose(isCanary);
-        return chosen.IsSuspect && Choose(!isCanary) is { IsSuspect: false } other ? other : chosen;
+        Backend chosen = Choose(isCanary, port);
+        if (!chosen.IsAvoided(port)) return chosen;
+        Backend other = Choose(!isCanary, port);
+        return other.IsAvoided(port) ? chosen : other;
     }
 
-    private Backend Choose(bool isCanary) =>
-        isCanary ? TaskPool.Choose(canaries, ref _canaryTurn) : TaskPool.Choose(others, ref _otherTurn);
+    private Backend Choose(bool isCanary, int port) =>
+        isCanary ? TaskPool.Choose(canaries, port, ref _canaryTurn) : TaskPool.Choose(others, port, ref _otherTurn);
 }

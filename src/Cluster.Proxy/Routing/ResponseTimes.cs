@@ -39,16 +39,13 @@ internal sealed class ResponseTimes
         }
     }
 
+    /// <summary>Returns the time after which a response to such a request is unusually late. Zero if none is known.</summary>
+    public TimeSpan LimitFor(HttpRequest request) => TimeSpan.FromSeconds(SlowerBy * Find(request).LongestSeconds);
+
     /// <summary>Whether a client that left after this time had reason to expect a response.</summary>
     public bool IsOverdue(HttpRequest request, TimeSpan waited)
     {
-        int kind = KindOf(request);
-        Entry known;
-        lock (_lock)
-        {
-            known = EntryOf(kind).Kind == kind ? EntryOf(kind) : default;
-        }
-
+        Entry known = Find(request);
         bool isUnusual = waited.TotalSeconds > SlowerBy * known.LongestSeconds;
         return isUnusual && (known.Responses >= MinResponses || IsPage(request));
     }
@@ -79,6 +76,15 @@ internal sealed class ResponseTimes
         }
 
         return hash.ToHashCode();
+    }
+
+    private Entry Find(HttpRequest request)
+    {
+        int kind = KindOf(request);
+        lock (_lock)
+        {
+            return EntryOf(kind).Kind == kind ? EntryOf(kind) : default;
+        }
     }
 
     private ref Entry EntryOf(int kind) => ref (_entries ??= new Entry[Size])[(uint)kind % Size];

@@ -24,7 +24,7 @@ internal static class StreamForwarder
         route.Tasks.Counters.Connection();
         for (int attempt = 0; attempt < MaxAttempts
             && await route.Tasks.Waiting.PassAsync(route.Spec.Port, connection.ConnectionClosed)
-            && route.Tasks.Acquire(null) is { } task; attempt++)
+            && route.Tasks.Acquire(route.Spec.Port, cookie: null) is { } task; attempt++)
         {
             logged.Backend = task;
             try

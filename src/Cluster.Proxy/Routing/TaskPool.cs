@@ -1,3 +1,5 @@
+using Cluster.Proxy.Outliers;
+
 namespace Cluster.Proxy.Routing;
 
 /// <summary>
@@ -27,6 +29,13 @@ internal sealed class TaskPool(string service, TimeProvider time)
     /// <summary>The thread that updates the pool reads it first.</summary>
     public WaitingRoom Waiting => field ??= new(this, time);
 
+    public OutlierDetector Outliers => field ?? Interlocked.CompareExchange(ref field, new(this, time), null) ?? field;
+
+    /// <summary>Whether the service's responses decide about an update now.</summary>
+    public bool IsJudged { get; set; }
+
+    public IReadOnlyList<Backend> Tasks => _tasks;
+
     public bool IsEmpty => _tasks.Length == 0;
 
     public int Count => _tasks.Length;
@@ -39,8 +48,12 @@ internal sealed class TaskPool(string service, TimeProvider time)
     public ResponseTimes Times { get; } = new();
 
     public IEnumerable<V1.ProxyCounters> ReadCounters() =>
-        _tasks.Select(task => task.Counters.Read(service, task.Id, inProgress: task.Load - 1, probeStatus: task.Probe.Status))
+        _tasks.Select(task => task.Counters.Read(service, task.Id, inProgress: task.Load - 1, probeStatus: task.Probe.Status,
+                isEjected: task.History.IsEjected))
             .Prepend(Counters.Read(service, "", waiting: Waiting.Count));
+
+    /// <summary>Whether an update must see the task's failures. Only a split tells the new tasks from the old ones.</summary>
+    public bool IsOnTrial(Backend task) => _split?.IsCanary(task) ?? IsJudged;
 
     /// <summary>Sends test requests along the route to those of the tasks that are in this pool.</summary>
     public void Probe(IReadOnlySet<string> tasks, LiveRoute route)
@@ -67,6 +80,7 @@ internal sealed class TaskPool(string service, TimeProvider time)
         foreach (Backend gone in before.Except(_tasks))
         {
             Generation++;
+            if (after.Length > 0) gone.Leave();
             gone.Release();
         }
     }
@@ -98,31 +112,32 @@ internal sealed class TaskPool(string service, TimeProvider time)
 
     /// <summary>Returns a task, which the caller must release; null if there is none.</summary>
     /// <param name="cookie">The <see cref="Backend.Cookie"/> of the task that the client wants.</param>
-    public Backend? Acquire(string? cookie)
+    public Backend? Acquire(int port, string? cookie)
     {
         while (_tasks is { Length: > 0 } tasks)
         {
             // A task that was removed a moment ago refuses; the list is a newer one then.
-            Backend chosen = (cookie is null ? null : Sticky(tasks, cookie))
-                ?? _split?.Choose() ?? Choose(tasks, ref _turn);
+            Backend chosen = (cookie is null ? null : Sticky(tasks, port, cookie))
+                ?? _split?.Choose(port) ?? Choose(tasks, port, ref _turn);
             if (chosen.TryAcquire()) return chosen;
         }
 
         return null;
     }
 
-    private static Backend? Sticky(Backend[] tasks, string cookie) =>
-        Array.Find(tasks, task => task.Cookie == cookie && !task.IsSuspect);
+    /// <summary>A client may lose its session by moving, so it stays through a first ejection.</summary>
+    private static Backend? Sticky(Backend[] tasks, int port, string cookie) =>
+        Array.Find(tasks, task => task.Cookie == cookie && !task.IsClosed(port) && !task.History.IsEjectedAgain);
 
-    /// <summary>Tasks take turns. Of the next two that have not failed lately, the less busy one is chosen.</summary>
-    public static Backend Choose(Backend[] tasks, ref uint turns)
+    /// <summary>Tasks take turns. Of the next two that are not avoided, the less busy one is chosen.</summary>
+    public static Backend Choose(Backend[] tasks, int port, ref uint turns)
     {
         uint turn = Interlocked.Increment(ref turns) % (uint)tasks.Length;
         Backend? first = null;
         for (int i = 0; i < tasks.Length; i++)
         {
             Backend task = tasks[(turn + i) % tasks.Length];
-            if (task.IsSuspect) continue;
+            if (task.IsAvoided(port)) continue;
             if (first is not null) return task.Load < first.Load ? task : first;
             first = task;
         }
@@ -155,8 +170,10 @@ internal sealed class Counters
 
     public void Connection() => Interlocked.Increment(ref _connections);
 
-    public V1.ProxyCounters Read(string service, string task, int inProgress = 0, int waiting = 0, int probeStatus = 0) => new()
+    public V1.ProxyCounters Read(
+        string service, string task, int inProgress = 0, int waiting = 0, int probeStatus = 0, bool isEjected = false) => new()
     {
+        Ejected = isEjected,
         ProbeStatus = probeStatus,
         InProgress = inProgress,
         Waiting = waiting,

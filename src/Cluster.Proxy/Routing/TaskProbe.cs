@@ -9,7 +9,7 @@ namespace Cluster.Proxy.Routing;
 /// <summary>
 /// Sends test requests to one task, so that a release can be judged without visitors. A test request is a GET of a
 /// route's path whose body is not read. A task that does not understand it gets a gRPC call. Neither appears in a
-/// counter. One thread calls this class at a time.
+/// counter. One thread at a time calls <see cref="Refresh"/>.
 /// </summary>
 internal sealed class TaskProbe(Backend task, TimeProvider time)
 {
@@ -63,7 +63,8 @@ internal sealed class TaskProbe(Backend task, TimeProvider time)
     {
         try
         {
-            int status = await SendAsync(route);
+            using CancellationTokenSource limit = new(Timeout, time);
+            int status = await SendAsync(route, limit.Token);
             _last = new Result(status, time.GetTimestamp());
         }
         finally
@@ -72,17 +73,14 @@ internal sealed class TaskProbe(Backend task, TimeProvider time)
         }
     }
 
-    private async Task<int> SendAsync(LiveRoute route)
+    /// <summary>Returns a <see cref="ProbeStatus"/>, also when cancelled. The caller must have acquired the task.</summary>
+    public async Task<int> SendAsync(LiveRoute route, CancellationToken ct)
     {
-        using CancellationTokenSource timeout = new(Timeout, time);
         try
         {
             using HttpRequestMessage request = CreateRequest(route);
-            using HttpResponseMessage response = await task.ClientFor(RequestKind.Small)
-                .SendAsync(request, timeout.Token);
-            return GrpcHealthCall.IsGrpc(response)
-                ? await CallGrpcAsync(route, timeout.Token)
-                : (int)response.StatusCode;
+            using HttpResponseMessage response = await task.ClientFor(RequestKind.Small).SendAsync(request, ct);
+            return GrpcHealthCall.IsGrpc(response) ? await CallGrpcAsync(route, ct) : (int)response.StatusCode;
         }
         catch (Exception e) when (e is BadHttpRequestException or FormatException)
         {
@@ -91,7 +89,7 @@ internal sealed class TaskProbe(Backend task, TimeProvider time)
         }
         catch (HttpRequestException e) when (e.HttpRequestError != HttpRequestError.ConnectionError)
         {
-            return await CallGrpcAsync(route, timeout.Token);
+            return await CallGrpcAsync(route, ct);
         }
         catch (Exception e) when (IsMissingResponse(e))
         {

@@ -1,5 +1,3 @@
-using System.Net.Sockets;
-
 namespace Cluster.Proxy.Routing;
 
 /// <summary>
@@ -76,15 +74,10 @@ internal sealed class WaitingRoom(TaskPool pool, TimeProvider time)
 
     private async Task<bool> AcceptsAsync(int port)
     {
-        if (pool.Acquire(null) is not { } task) return false;
+        if (pool.Acquire(port, cookie: null) is not { } task) return false;
         try
         {
-            using Socket socket = await task.ConnectAsync(port, isSmall: true, CancellationToken.None);
-            return true;
-        }
-        catch (SocketException)
-        {
-            return false;
+            return await task.AcceptsAsync(port);
         }
         finally
         {

@@ -12,7 +12,7 @@ namespace Cluster.Rpc.Server.Listening;
 /// Creates a connection's <see cref="RpcPeer"/> at its first call and stores it with the connection. On unix sockets it
 /// also stores the identities that the caller delegates.
 /// </summary>
-internal static class ConnectionPeer
+public static class ConnectionPeer
 {
     private const int SolSocket = 1;
     private const int SoPeerCred = 17;
@@ -20,7 +20,10 @@ internal static class ConnectionPeer
 
     private static readonly object Key = new();
 
-    public static RpcPeer Of(HttpContext http)
+    /// <summary>Returns the process at the other end of a unix socket, or 0.</summary>
+    public static int ProcessOf(Socket socket) => ReadCredentials(socket)?.ProcessId ?? 0;
+
+    internal static RpcPeer Of(HttpContext http)
     {
         IDictionary<object, object?> items = http.Features.GetRequiredFeature<IConnectionItemsFeature>().Items;
         string? vouched = http.Connection.RemoteIpAddress is null ? DelegatedIdentity.Read(http.Request.Headers) : null;
@@ -35,7 +38,7 @@ internal static class ConnectionPeer
     }
 
     /// <summary>Returns the peer of a TLS connection, even before its first request.</summary>
-    public static RpcPeer Of(ConnectionContext connection)
+    internal static RpcPeer Of(ConnectionContext connection)
     {
         lock (connection.Items)
         {

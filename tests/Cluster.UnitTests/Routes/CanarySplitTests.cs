@@ -39,7 +39,7 @@ public sealed class CanarySplitTests
 
     private Backend Visit(string? cookie)
     {
-        Backend task = _pool.Acquire(cookie)!;
+        Backend task = _pool.Acquire(80, cookie)!;
         task.Release();
         return task;
     }

@@ -54,7 +54,7 @@ internal sealed class Forwarding(ProxiedRequest proxied, HttpContext context, Li
         HttpRequest request = context.Request;
         bool isGrpc = proxied.IsGrpc, isUpgrade = proxied.IsUpgrade, hasBody = proxied.HasBody;
         bool isSmall = !isUpgrade && !hasBody;
-        bool isRepeatable = isSmall && request.Method is "GET" or "HEAD" or "OPTIONS";
+        bool isRepeatable = isSmall && RequestDelivery.OnlyReads(request.Method);
         bool isStream = isGrpc || isUpgrade || request.Headers.Accept.ToString().Contains(ResponseStreams.EventType, StringComparison.Ordinal);
         TimeSpan timeout = route.Spec.Timeout > TimeSpan.Zero ? route.Spec.Timeout : isStream
             ? StreamTimeout
@@ -121,7 +121,7 @@ internal sealed class Forwarding(ProxiedRequest proxied, HttpContext context, Li
             status = ForwardingFailure.RefusalIn(failure)?.StatusCode ?? context.Response.StatusCode;
             if (failure is BadHttpRequestException) break;
             if (status >= StatusCodes.Status500InternalServerError) task.Counters.Error();
-            bool isUnsent = failure is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError };
+            bool isUnsent = RequestDelivery.IsUnsent(_sent, failure);
             if (!isUnsent && error is ForwarderError.Request or ForwarderError.RequestTimedOut) CountFailure(task);
             if (error != ForwarderError.Request || !(isUnsent || isRepeatable)) break;
             if (RequestDelivery.MayHaveArrived(_sent, failure)) _unanswered++;

@@ -11,20 +11,40 @@ internal static class RequestDelivery
     private static readonly HttpRequestOptionsKey<bool> Written = new(nameof(Written));
 
     /// <summary>Called for each header while the request is written to a connection.</summary>
+    /// <exception cref="IOException">The HTTP client is repeating a request that may have had an effect.</exception>
     public static void OnHeaderWritten(string name, HttpRequestMessage request)
     {
         // The proxy sets this header on every request.
-        if (name == "X-Forwarded-Host")
+        if (name != "X-Forwarded-Host")
         {
-            request.Options.Set(Written, true);
+            return;
         }
+
+        // Over HTTP/2, the client repeats only what the task has declared unprocessed.
+        bool isRepeatedBlindly = request.Version.Major == 1 && WasWritten(request);
+        if (isRepeatedBlindly && !OnlyReads(request.Method.Method))
+        {
+            throw new IOException("it closed the connection");
+        }
+
+        request.Options.Set(Written, true);
     }
 
-    public static bool MayHaveArrived(HttpRequestMessage? request, Exception? failure)
+    public static bool OnlyReads(string method) => method is "GET" or "HEAD" or "OPTIONS";
+
+    /// <summary>Whether the request has failed before any task could process it.</summary>
+    public static bool IsUnsent(HttpRequestMessage? request, Exception? failure)
     {
-        bool wasWritten = request is not null && request.Options.TryGetValue(Written, out _);
-        return wasWritten && !IsNodeSilent(failure);
+        bool mayBeProcessed = request?.Version.Major == 1 && WasWritten(request);
+        return !mayBeProcessed
+            && failure is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError };
     }
+
+    public static bool MayHaveArrived(HttpRequestMessage? request, Exception? failure) =>
+        WasWritten(request) && !IsNodeSilent(failure);
+
+    private static bool WasWritten(HttpRequestMessage? request) =>
+        request is not null && request.Options.TryGetValue(Written, out _);
 
     /// <summary>A task that exits closes its connections. Silence means that its node is lost.</summary>
     private static bool IsNodeSilent(Exception? failure) =>

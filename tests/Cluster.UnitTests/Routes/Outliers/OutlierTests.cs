@@ -50,19 +50,30 @@ public sealed class OutlierTests : ReplicatedSite
     }
 
     [Theory]
-    [InlineData("POST")]
-    [InlineData("DELETE")]
-    public async Task A_write_without_a_body_is_not_repeated_when_the_task_closes_the_connection(string method)
+    [InlineData("POST", true)]
+    [InlineData("DELETE", false)]
+    public async Task A_write_without_a_body_is_not_repeated_when_the_task_closes_the_connection(
+        string method,
+        bool exits
+    )
     {
+        // A read of a URL that was answered before would be repeated.
+        await RouteAsync([1]);
+        await VisitAllAsync();
+        Visits.Clear();
         using TcpListener task = ListenAsFourthTask();
         await RouteAsync([1, 4]);
+        await TellAsync(new() { JudgedServices = { "web" } });
         using TcpClient client = new();
         await client.ConnectAsync(EndpointOf(1, 80));
         await client.Client.SendAsync(System.Text.Encoding.ASCII.GetBytes($"{method} / HTTP/1.1\r\nHost: a\r\n\r\n"));
         using (Socket accepted = await task.AcceptSocketAsync())
         {
             await accepted.ReceiveAsync(new byte[4096]);
-            task.Stop();
+            if (exits)
+            {
+                task.Stop();
+            }
         }
 
         using StreamReader response = new(client.GetStream());

@@ -18,7 +18,7 @@ internal static partial class SocketSearch
         List<(string Socket, ulong Namespace)> sockets = Sockets(process);
         // A connection to a socket with a path belongs to the namespace of who connected, on both sides: to this process's.
         HashSet<ulong> known = [KernelNamespace.At(host.NetworkFile), KernelNamespace.At("/proc/self/ns/net")];
-        foreach (string directory in (string[])[host.RunDirectory + "/netns", host.RunDirectory + "/networks"])
+        foreach (string directory in (string[])[host.RunDirectory + "/netns", host.RunDirectory + "/networks", host.RunDirectory + "/paths"])
             if (Directory.Exists(directory)) known.UnionWith(Directory.EnumerateFiles(directory).Select(KernelNamespace.At));
         return
         [

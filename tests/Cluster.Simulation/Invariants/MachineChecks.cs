@@ -16,7 +16,7 @@ internal sealed class MachineChecks(SimulationWorld world)
     private readonly SortedSet<TaskId> _takenBack = [];
     private readonly HashSet<(TaskId, TaskId)> _together = [];
 
-    /// <summary>Each stored restart allows one more process.</summary>
+    /// <summary>Each counted restart allows one more process.</summary>
     private readonly HashSet<(TaskId, LocalRestarts)> _restarts = [];
 
     /// <summary>Both are to run, in one slot.</summary>
@@ -57,8 +57,7 @@ internal sealed class MachineChecks(SimulationWorld world)
         world.Trace.Line(node.Name, $"container of {Short.Of(taskId)} runs");
         if (_takenBack.Contains(taskId)) return;
         int starts = node.Machine.Starts[taskId];
-        if (starts > 1 && node.Stored.Statuses.FirstOrDefault(one => one.TaskId == taskId)?.Status.LocalRestarts is { } restarts
-            && _restarts.Add((taskId, restarts)))
+        if (starts > 1 && RestartsOf(node, taskId) is { } restarts && _restarts.Add((taskId, restarts)))
         {
             LocalRestartChecks.Restarted(world, node, taskId);
             return;
@@ -105,4 +104,8 @@ internal sealed class MachineChecks(SimulationWorld world)
             Breach.WantedRemoved,
             $"{node.Name} ends the container of {Short.Of(world.History.Head, task)}, which is {task.Status.State} and desired {task.DesiredState}");
     }
+
+    /// <summary>A start that is under way may finish after the task was unassigned, or the agent was killed.</summary>
+    private static LocalRestarts? RestartsOf(AgentNode node, TaskId taskId) =>
+        (node.IsRunning ? node.Core.StatusOf(taskId) : node.Stored.Statuses.FirstOrDefault(one => one.TaskId == taskId)?.Status)?.LocalRestarts;
 }

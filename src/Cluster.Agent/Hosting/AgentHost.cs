@@ -292,7 +292,7 @@ public sealed partial class AgentHost(AgentHostOptions options)
     }
 
     /// <summary>
-    /// Blocks the event loop until the changes are durable: a full disk halts the agent, but not the containers.
+    /// Blocks the event loop until the changes are durable: a disk that refuses them halts the agent, but not the containers.
     /// </summary>
     private async Task StoreAsync(AgentStateFile file, List<AgentStateChange> changes, CancellationToken ct)
     {

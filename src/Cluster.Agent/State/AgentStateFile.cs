@@ -7,7 +7,8 @@ namespace Cluster.Agent.State;
 /// The agent's state on disk: a log of changes, compacted (written to a new file, synced, renamed) when most of it is
 /// outdated. One thread uses it. When <see cref="Append"/> returns, the changes survive a machine crash, except those
 /// that may be buffered. A damaged file is set aside and treated as empty; the containers still exist, and are adopted
-/// when the managers resend the assignments.
+/// when the managers resend the assignments. Even on a full disk, the agent must be able to store which container to
+/// remove. So the file and a spare have preallocated space, and take turns while the disk has no other.
 /// </summary>
 public sealed class AgentStateFile : IDisposable
 {
@@ -41,6 +42,10 @@ public sealed class AgentStateFile : IDisposable
     /// </summary>
     public string? Damage { get; }
 
+    private string SparePath => _path + ".new";
+
+    private string TemporaryPath => _path + ".tmp";
+
     /// <exception cref="AgentStateException">The file has an unknown format, or belongs to another cluster or
     /// node.</exception>
     /// <exception cref="IOException">The file cannot be read or written.</exception>
@@ -51,7 +56,7 @@ public sealed class AgentStateFile : IDisposable
         if (reading.Damage is not null) File.Move(path, path + ".damaged", overwrite: true);
         AgentStateFile file = new(path, identity, reading);
         if (reading.GoodBytes == 0) file.WriteAnew();
-        else file.Continue(reading);
+        else if (!file.TryWriteAnew()) file.Continue(reading); // a file that was copied has lost its preallocated space
         return file;
     }
 
@@ -73,14 +78,16 @@ public sealed class AgentStateFile : IDisposable
     public void Flush()
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
-        if (_handle is null || _length + _buffer.Length >= _compactAt)
+        if (_length + _buffer.Length >= _compactAt && TryWriteAnew()) return;
+        try
         {
-            WriteAnew();
-            return;
+            WriteBuffer(_handle!);
+            RandomAccess.FlushToDisk(_handle!);
         }
-
-        WriteBuffer(_handle);
-        RandomAccess.FlushToDisk(_handle);
+        catch (IOException)
+        {
+            WriteAnew(); // the spare may still have room
+        }
     }
 
     public void Dispose()
@@ -104,6 +111,7 @@ public sealed class AgentStateFile : IDisposable
 
     private void Continue(AgentStateReading reading)
     {
+        if (_handle is not null) return; // the file was replaced before the failure
         _handle = File.OpenHandle(_path, FileMode.Open, FileAccess.ReadWrite, FileShare.Read);
         _length = reading.GoodBytes;
         if (RandomAccess.GetLength(_handle) != _length)
@@ -111,8 +119,20 @@ public sealed class AgentStateFile : IDisposable
             RandomAccess.SetLength(_handle, _length);
             RandomAccess.FlushToDisk(_handle);
         }
+    }
 
-        _compactAt = SmallestCompaction; // there may be no more room on the disk for this one
+    private bool TryWriteAnew()
+    {
+        try
+        {
+            WriteAnew();
+            return true;
+        }
+        catch (IOException)
+        {
+            _compactAt = _length + SmallestCompaction;
+            return false;
+        }
     }
 
     /// <summary>
@@ -122,26 +142,20 @@ public sealed class AgentStateFile : IDisposable
     /// </summary>
     private void WriteAnew()
     {
-        string beside = _path + ".new";
-        AgentState state = _state.Build();
-        _compactAt = 0; // until this has succeeded, nothing else will do
-        _buffer.SetLength(0);
-        StateFileFormat.WritePreamble(_buffer);
-        StateFileFormat.WriteHeader(_buffer, _identity, state.Incarnation);
-        StateFileFormat.WriteChange(_buffer, new AgentStateChange.Position(state.Incarnation, state.Version));
-        foreach (PackedItem item in state.Items) StateFileFormat.WriteChange(_buffer, new AgentStateChange.PutItem(item));
-        foreach (StoredStatus status in state.Statuses)
-            StateFileFormat.WriteChange(_buffer, new AgentStateChange.PutStatus(status.TaskId, status.Status, status.IsCleared));
-
-        long room = RoomFor(_buffer.Length);
-        SafeFileHandle handle = OpenNew(beside, room);
+        using MemoryStream content = Serialize(_state.Build());
+        long length = content.Length;
+        long room = Math.Max(SmallestCompaction, 4 * length);
+        RenewSpare(room);
+        SafeFileHandle handle = File.OpenHandle(SparePath, FileMode.Open, FileAccess.ReadWrite, FileShare.Read | FileShare.Delete);
+        bool hasFormer = File.Exists(_path);
         try
         {
-            _length = 0;
-            WriteBuffer(handle);
+            // Zeros replace the old records of a used spare. Truncating it would give its blocks away.
+            content.SetLength(Math.Max(length, RandomAccess.GetLength(handle)));
+            RandomAccess.Write(handle, content.GetBuffer().AsSpan(0, (int)content.Length), 0);
             RandomAccess.FlushToDisk(handle);
-            File.Move(beside, _path, overwrite: true);
-            RandomAccess.FlushToDisk(handle);
+            if (hasFormer) File.Replace(SparePath, _path, TemporaryPath);
+            else File.Move(SparePath, _path);
         }
         catch
         {
@@ -150,33 +164,49 @@ public sealed class AgentStateFile : IDisposable
         }
 
         _handle?.Dispose();
-        (_handle, _compactAt) = (handle, room);
+        _handle = handle;
+        _length = length;
+        _compactAt = room;
+        _buffer.SetLength(0);
+        RandomAccess.FlushToDisk(handle);
+        if (hasFormer) File.Move(TemporaryPath, SparePath, overwrite: true);
+        RenewSpare(room);
     }
 
-    private static long RoomFor(long state) => Math.Max(SmallestCompaction, 4 * state);
-
-    /// <summary>
-    /// Preallocates space for later appends: even on a full disk, the agent must be able to store which container to
-    /// remove.
-    /// </summary>
-    private static SafeFileHandle OpenNew(string path, long room)
+    private MemoryStream Serialize(AgentState state)
     {
-        File.Delete(path);
+        MemoryStream content = new();
+        StateFileFormat.WritePreamble(content);
+        StateFileFormat.WriteHeader(content, _identity, state.Incarnation);
+        StateFileFormat.WriteChange(content, new AgentStateChange.Position(state.Incarnation, state.Version));
+        foreach (PackedItem item in state.Items) StateFileFormat.WriteChange(content, new AgentStateChange.PutItem(item));
+        foreach (StoredStatus status in state.Statuses)
+            StateFileFormat.WriteChange(content, new AgentStateChange.PutStatus(status.TaskId, status.Status, status.IsCleared));
+        return content;
+    }
+
+    /// <summary>Replaces the spare with an empty, preallocated file. On a full disk, it stays as it is.</summary>
+    private void RenewSpare(long room)
+    {
+        try
+        {
+            File.Delete(TemporaryPath);
+            Create(TemporaryPath, room);
+            File.Move(TemporaryPath, SparePath, overwrite: true);
+        }
+        catch (IOException)
+        {
+            if (!File.Exists(SparePath)) Create(SparePath, room: 0);
+        }
+    }
+
+    private static void Create(string path, long room)
+    {
         FileStreamOptions options = new()
         {
             Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = OnlyOwner, PreallocationSize = room,
         };
-        try
-        {
-            using FileStream file = new(path, options);
-        }
-        catch (IOException) // the disk is nearly full
-        {
-            options.PreallocationSize = 0;
-            using FileStream file = new(path, options);
-        }
-
-        return File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.Read | FileShare.Delete);
+        using FileStream file = new(path, options);
     }
 
     private void WriteBuffer(SafeFileHandle to)

@@ -48,7 +48,7 @@ internal static class AgentStateReader
         {
             if (!StateRecord.TryRead(file[at..], out StateRecordKind kind, out ReadOnlyMemory<byte> payload, out long claimed))
             {
-                // A write torn by a machine crash extends to the end of the file, or left only zeros. Anything else is
+                // A write torn by a machine crash extends to the end of the file, or only zeros follow it. Anything else is
                 // corruption.
                 if (!hasHeader || !IsTorn(file[at..].Span, claimed)) return Nothing($"the record at byte {at} is damaged");
                 break;
@@ -65,7 +65,8 @@ internal static class AgentStateReader
         return hasHeader ? new AgentStateReading(builder.Build(), at, Damage: null) : Nothing("it has no header");
     }
 
-    private static bool IsTorn(ReadOnlySpan<byte> rest, long claimed) => claimed >= rest.Length || !rest.ContainsAnyExcept((byte)0);
+    private static bool IsTorn(ReadOnlySpan<byte> rest, long claimed) =>
+        claimed >= rest.Length || !rest[(int)Math.Max(claimed, 0)..].ContainsAnyExcept((byte)0);
 
     private static void Check(AgentStateIdentity found, AgentStateIdentity expected)
     {

@@ -113,12 +113,14 @@ public sealed class AgentStateFileTests : IDisposable
         }
     }
 
-    [Fact]
-    public void Takes_zeros_at_the_end_for_a_write_that_was_cut_short()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(12)]
+    public void Takes_zeros_at_the_end_for_a_write_that_was_cut_short(int written)
     {
         long whole = WriteInTwoSteps(out AgentState first);
         byte[] bytes = File.ReadAllBytes(Path);
-        bytes.AsSpan((int)whole).Clear();
+        bytes.AsSpan((int)whole + written).Clear();
         File.WriteAllBytes(Path, bytes);
         CheckLoads(first);
     }

@@ -8,6 +8,7 @@ internal static class DiskChecks
     private const long FullBytes = 64L << 20;
     private const long LowBytes = 5L << 30;
     private const long FullInodes = 100;
+    private const long MaxExt4InternalBlocks = 4096;
 
     /// <summary>Returns one finding for each file system with a problem, under the first of its directories.</summary>
     public static List<Finding> Check(IEnumerable<string> directories)
@@ -50,7 +51,7 @@ internal static class DiskChecks
         long size = status.Blocks * status.BlockBytes;
 
         // The limits are shares of small file systems, such as /run. The daemon is root, and can use reserved blocks.
-        if (status.FreeBlocks * status.BlockBytes < Math.Min(FullBytes, size / 100))
+        if (BlocksForRoot(status) * status.BlockBytes < Math.Min(FullBytes, size / 100))
         {
             return Finding.Obstacle(Checks.Disk, $"the disk of {directory} is full", spaceFix);
         }
@@ -80,5 +81,12 @@ internal static class DiskChecks
         }
 
         return null;
+    }
+
+    /// <summary>ext4 reports up to 2% of its blocks as free, but as unavailable, and refuses them even to root.</summary>
+    private static long BlocksForRoot(FileSystemStatus status)
+    {
+        long internalBlocks = Math.Min(MaxExt4InternalBlocks, status.Blocks / 50);
+        return Math.Max(status.AvailableBlocks, status.FreeBlocks - internalBlocks);
     }
 }

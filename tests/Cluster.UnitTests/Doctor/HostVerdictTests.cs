@@ -38,6 +38,26 @@ public sealed class HostVerdictTests
         Assert.Equal(expected, Verdict(DiskChecks.Judge("/state", status)));
     }
 
+    [Theory]
+    [InlineData(1024, 277_000, 4096, "obstacle")]
+    [InlineData(4096, 67_000, 1536, "obstacle")]
+    [InlineData(1024, 277_000, 19_000, "warning")]
+    public void Does_not_count_the_blocks_that_ext4_keeps_for_itself(
+        long blockBytes,
+        long blocks,
+        long free,
+        string expected
+    )
+    {
+        FileSystemStatus status = new()
+        {
+            BlockBytes = blockBytes,
+            Blocks = blocks,
+            FreeBlocks = free,
+        };
+        Assert.Equal(expected, Verdict(DiskChecks.Judge("/state", status)));
+    }
+
     [Fact]
     public void Reads_a_file_system_as_the_runtime_does()
     {

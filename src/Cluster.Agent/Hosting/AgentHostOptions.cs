@@ -26,6 +26,9 @@ public sealed record AgentHostOptions
     /// <summary>Null if this node neither copies nor moves volumes.</summary>
     public VolumeRuntime? Volumes { get; init; }
 
+    /// <summary>Null if this node's replicated volumes are fenced whenever no leader responds.</summary>
+    public Agent.Volumes.Promises.IPeerDatagrams? PeerDatagrams { get; init; }
+
     /// <summary>The node's CSI drivers and cluster volumes. Null if it can have none.</summary>
     public Csi.CsiNode? Csi { get; init; }
 

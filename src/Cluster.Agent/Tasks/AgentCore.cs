@@ -140,6 +140,9 @@ public sealed class AgentCore
             case AgentEvent.VolumeProgressed progress:
                 _volumes.Progressed(progress);
                 break;
+            case AgentEvent.DatagramReceived datagram:
+                _volumes.Received(datagram.Payload, now);
+                break;
             case AgentEvent.MachineStopping stopping:
                 _volumes.BeginFinalSync(stopping, now);
                 break;

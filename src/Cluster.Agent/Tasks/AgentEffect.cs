@@ -48,6 +48,14 @@ public abstract record AgentEffect
     /// <summary>Replaces the tasks that the watchdog knows. Later effects wait until it does.</summary>
     public sealed record GuardTasks(IReadOnlyList<GuardedTask> Tasks) : AgentEffect;
 
+    /// <summary>Starts or stops the events <see cref="AgentEvent.DatagramReceived"/>.</summary>
+    public sealed record ListenToPeers(bool IsOn) : AgentEffect;
+
+    /// <summary>A lease that the promises of this round extend counts from now, as if a report were sent.</summary>
+    public sealed record BeginPromiseRound(long Round) : AgentEffect;
+
+    public sealed record SendDatagram(Volumes.Promises.PeerDatagram Datagram) : AgentEffect;
+
     /// <summary>The shutdown may continue. Has a result for each replicated volume whose primary is this node.</summary>
     public sealed record FinalSyncEnded(IReadOnlyList<FinalSyncResult> Results) : AgentEffect;
 

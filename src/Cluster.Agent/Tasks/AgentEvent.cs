@@ -29,6 +29,9 @@ public abstract record AgentEvent
     /// <param name="Listing">What the node has afterwards. Null if the host could not look, which is an error.</param>
     public sealed record VolumeOperationEnded(VolumeId VolumeId, string? Error, VolumeListing? Listing) : AgentEvent;
 
+    /// <summary>A datagram that claims to come from another node of a replicated volume.</summary>
+    public sealed record DatagramReceived(byte[] Payload) : AgentEvent;
+
     /// <summary>How many bytes a fetch has received, and expects.</summary>
     public sealed record VolumeProgressed(VolumeId VolumeId, long Done, long Total) : AgentEvent;
 

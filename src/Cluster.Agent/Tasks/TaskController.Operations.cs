@@ -152,6 +152,7 @@ internal sealed partial class TaskController
         switch (outcome)
         {
             case OperationOutcome.Exited { Exit: { } exit }:
+                if (Volumes.FindWatchdogKill(task, exit) is { } volume) task.Verdict ??= StopVerdict.Fenced(volume);
                 task.Presence = ContainerPresence.Ended;
                 task.MayRun = false;
                 Restarter.Exited(task, EndOf(task, exit), now);

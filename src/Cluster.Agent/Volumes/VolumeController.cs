@@ -1,5 +1,7 @@
+using Cluster.Agent.Runtime;
 using Cluster.Agent.Session;
 using Cluster.Agent.Tasks;
+using Cluster.Agent.Volumes.Promises;
 using Cluster.Model.Volumes;
 
 namespace Cluster.Agent.Volumes;
@@ -17,7 +19,12 @@ internal sealed class VolumeController(AgentCoreOptions options, TaskStore tasks
     private readonly SortedDictionary<VolumeId, VolumeStateMachine> _dropped = [];
     private GuardedTask[] _guarded = [];
     private VolumeStatus[] _reported = [];
+
+    /// <summary>Counts reports and rounds of promises.</summary>
     private long _sequence;
+    private long _lastReport;
+    private ClusterTime _nextRoundAt;
+    private bool _isListening;
     private ClusterTime _sentAt, _now;
     private bool _isAsking, _isConnected;
     private bool _hasLeftSlowManager;
@@ -40,6 +47,7 @@ internal sealed class VolumeController(AgentCoreOptions options, TaskStore tasks
         .SelectMany(static volume => (ClusterTime?[])[volume.NotBefore, volume.StopAt])
         .Append(_isConnected && !_isAsking ? _sentAt + VolumeLease.Period : null)
         .Append(OverdueAt)
+        .Append(_isListening ? _nextRoundAt : _now + VolumeLease.Period)
         .Concat(_finalSync?.Wakes ?? [])
         .Where(time => time > _now).Min();
 
@@ -87,7 +95,7 @@ internal sealed class VolumeController(AgentCoreOptions options, TaskStore tasks
 
     public void Answered(ManagerMessage.VolumeAnswer answer, ClusterTime now)
     {
-        if (!_isAsking || answer.Sequence != _sequence) return;
+        if (!_isAsking || answer.Sequence != _lastReport) return;
         _isAsking = false;
         _hasLeftSlowManager = false;
         _finalSync?.Answered(answer.Advice, now);
@@ -95,10 +103,15 @@ internal sealed class VolumeController(AgentCoreOptions options, TaskStore tasks
         {
             if (!_volumes.TryGetValue(advice.Id, out VolumeStateMachine? volume)) continue;
             volume.Advise(advice);
-            if (!advice.RenewsLease || !volume.Assignment.IsLeased) continue;
-            volume.Lease = (_sequence, _sentAt);
-            volume.LeaseTerms = advice.LeaseTerms;
+            volume.Promises.Advise(advice, now);
+            if (advice.RenewsLease) volume.Renew(_lastReport, _sentAt, advice.LeaseTerms);
         }
+    }
+
+    public void Received(byte[] datagram, ClusterTime now)
+    {
+        if (PromiseMessage.Read(datagram) is not { } message || !_volumes.TryGetValue(message.Volume, out VolumeStateMachine? volume)) return;
+        if (volume.Promises.Receive(message, datagram, now) is { } promise) step.Do(new AgentEffect.SendDatagram(promise));
     }
 
     /// <summary>Returns whether the session must be given up, because a report has had no answer for too long.</summary>
@@ -135,6 +148,7 @@ internal sealed class VolumeController(AgentCoreOptions options, TaskStore tasks
                 step.Do(new AgentEffect.StartVolumeOperation(id, operation));
         }
 
+        ExchangePromises(now);
         if (_finalSync?.TryEnd(Primaries, now) is { } results) step.Do(new AgentEffect.FinalSyncEnded(results));
         if (IsEmpty && _guarded.Length == 0) return;
         GuardedTask[] guarded = IsEmpty ? [] : [.. tasks.All.Select(Guard).OfType<GuardedTask>()];
@@ -152,10 +166,11 @@ internal sealed class VolumeController(AgentCoreOptions options, TaskStore tasks
             if (volume is { Assignment.IsLeased: true, LeasedSince.IsNone: true }) volume.LeasedSince = now;
         if (!isConnected || _isAsking || IsEmpty) return null;
         VolumeStatus[] statuses = [.. _volumes.Values.Select(StatusOf)];
-        VolumeStatus[] news = [.. statuses.Select(static status => status with { FetchedBytes = 0, TotalBytes = 0 })];
+        VolumeStatus[] news = [.. statuses.Select(WithoutProgress)];
         if (now < _sentAt + VolumeLease.Period && news.SequenceEqual(_reported)) return null;
         (_isAsking, _sentAt, _reported) = (true, now, news);
-        return new(++_sequence, statuses);
+        _lastReport = ++_sequence;
+        return new(_lastReport, statuses);
     }
 
     /// <summary>Returns a volume for which the task must wait, with the error that holds it up, or null.</summary>
@@ -174,6 +189,13 @@ internal sealed class VolumeController(AgentCoreOptions options, TaskStore tasks
     public string? FindExpired(StoredTask task, ClusterTime now) => Of(task).FirstOrDefault(
         volume => !volume.LeasedSince.IsNone && volume.StopAt <= now)?.Assignment.Name;
 
+    /// <summary>Returns the volume for which the watchdog has presumably killed the task while no agent ran, or null.</summary>
+    public string? FindWatchdogKill(StoredTask task, ContainerExit exit)
+    {
+        if (exit is not { ExitCode: 137, OutOfMemory: false }) return null; // 137 is SIGKILL
+        return Of(task).FirstOrDefault(volume => ClusterTime.FromUtc(exit.At) < volume.LeasedSince)?.Assignment.Name;
+    }
+
     private GuardedTask? Guard(StoredTask task)
     {
         if (task.IsTerminal && !task.MayRun) return null;
@@ -189,9 +211,34 @@ internal sealed class VolumeController(AgentCoreOptions options, TaskStore tasks
         return new(task.Id, reports.Min()) { Terms = Of(task).Select(static volume => volume.LeaseTerms).MinBy(static terms => terms.KillAfter) };
     }
 
+    private void ExchangePromises(ClusterTime now)
+    {
+        bool wasListening = _isListening;
+        _isListening = false;
+        foreach (VolumeStateMachine volume in _volumes.Values)
+        {
+            volume.Promises.Advance(now);
+            _isListening |= volume.Promises.IsAsking || volume.Promises.IsPromising;
+        }
+
+        if (_isListening != wasListening) step.Do(new AgentEffect.ListenToPeers(_isListening));
+        if (!_isListening || now < _nextRoundAt) return;
+        _nextRoundAt = now + VolumeLease.Period;
+        step.Do(new AgentEffect.BeginPromiseRound(++_sequence));
+        foreach (VolumePromises promises in _volumes.Values.Select(static volume => volume.Promises).Where(static one => one.IsAsking))
+        {
+            PromiseMessage request = promises.Ask(_sequence);
+            foreach (VolumePeer peer in promises.Witnesses) step.Do(new AgentEffect.SendDatagram(new(peer, request.Sign(peer))));
+        }
+    }
+
+    private static VolumeStatus WithoutProgress(VolumeStatus status) =>
+        status with { FetchedBytes = 0, TotalBytes = 0, Promises = status.Promises! with { QuietFor = default } };
+
     private VolumeStatus StatusOf(VolumeStateMachine volume) => volume.Status() with
     {
         AcceptsLeaseTerms = true,
+        Promises = volume.Promises.Status,
         FinalSnapshot = _finalSync?.FinalSnapshotOf(volume) ?? default,
     };
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Cluster.Agent.Hosting;
 using Cluster.Agent.Runtime;
 using Cluster.Agent.Tasks;
+using Cluster.Agent.Volumes.Promises;
 using Cluster.Model.Volumes;
 using Microsoft.Extensions.Logging;
 
@@ -21,6 +22,7 @@ internal sealed partial class VolumeRunner(
 
     private readonly Dictionary<VolumeId, (CancellationTokenSource Ending, Task Work)> _running = [];
     private readonly Dictionary<long, TimeSpan> _sentAt = [];
+    private readonly PromiseListener _listener = new(options, post);
 
     /// <summary>What the node's description last had to say about the snapshots of each volume.</summary>
     private readonly ConcurrentDictionary<VolumeId, ValueList<HeldVolume>> _replicas = [];
@@ -37,6 +39,9 @@ internal sealed partial class VolumeRunner(
         if (effect is AgentEffect.StartVolumeOperation start) Start(start.VolumeId, start.Operation);
         if (effect is AgentEffect.CancelVolumeOperation cancel) Cancel(cancel.VolumeId);
         if (effect is AgentEffect.Send { Message: Session.AgentMessage.VolumeReport report }) Sending(report.Sequence);
+        if (effect is AgentEffect.BeginPromiseRound round) Sending(round.Round);
+        if (effect is AgentEffect.SendDatagram send) options.PeerDatagrams?.Send(send.Datagram);
+        if (effect is AgentEffect.ListenToPeers listen) return _listener.SwitchAsync(listen.IsOn);
         return effect is AgentEffect.GuardTasks guard ? GuardAsync(guard.Tasks) : Task.CompletedTask;
     }
 
@@ -89,6 +94,7 @@ internal sealed partial class VolumeRunner(
     /// <summary>Waits for the operations after the agent has been stopped.</summary>
     public async Task DrainAsync()
     {
+        await _listener.SwitchAsync(isOn: false);
         await Task.WhenAll(_running.Values.Select(static running => running.Work));
         foreach ((CancellationTokenSource ending, _) in _running.Values) ending.Dispose();
     }

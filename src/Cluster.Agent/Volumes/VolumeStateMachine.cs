@@ -1,3 +1,4 @@
+using Cluster.Agent.Volumes.Promises;
 using Cluster.Model.Volumes;
 
 namespace Cluster.Agent.Volumes;
@@ -43,12 +44,14 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
     public ClusterTime NotBefore { get; private set; }
 
     /// <summary>
-    /// The report that has last renewed the lease, and when it was sent. Null before the first renewal.
+    /// The report or round of promises that has last renewed the lease, and when it was sent. Null before the first renewal.
     /// </summary>
-    public (long Report, ClusterTime SentAt)? Lease { get; set; }
+    public (long Report, ClusterTime SentAt)? Lease { get; private set; }
 
     /// <summary>The times of <see cref="Lease"/>.</summary>
-    public LeaseTerms LeaseTerms { get; set; }
+    public LeaseTerms LeaseTerms { get; private set; }
+
+    public VolumePromises Promises => field ??= new(this);
 
     /// <summary>Whether the machine shuts down, and no task can write to the volume any more.</summary>
     public bool WantsFinalSnapshot
@@ -137,6 +140,14 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
             { Action: VolumeAction.Pull } => next.Duty != VolumeDuty.Follow,
             _ => false,
         };
+    }
+
+    /// <summary>A late answer does not replace a newer lease.</summary>
+    public void Renew(long report, ClusterTime sentAt, LeaseTerms terms)
+    {
+        if (!Assignment.IsLeased || report <= Lease?.Report) return;
+        Lease = (report, sentAt);
+        LeaseTerms = terms;
     }
 
     public void Advise(VolumeAdvice advice) => _advice = advice.Epoch == Assignment.Epoch ? advice : null;

@@ -22,6 +22,7 @@ public static class ManagedVolumeCodec
         Policy = model.Policy.ToProto(),
         Holders = { model.Holders.Select(ToProto) },
         Guarded = model.IsGuarded,
+        HasWitnesses = model.HasWitnesses,
         NeedsRestart = model.NeedsRestart,
         Restarted = model.WasRestarted,
         LostAtTicks = model.LostAt.Ticks,
@@ -76,6 +77,7 @@ public static class ManagedVolumeCodec
         Policy = proto.Policy.ToModel(),
         Holders = FieldReader.List(proto.Holders, "holders", ToModel),
         IsGuarded = proto.Guarded,
+        HasWitnesses = proto.HasWitnesses,
         NeedsRestart = proto.NeedsRestart,
         WasRestarted = proto.Restarted,
         LostAt = FieldReader.Time(proto.LostAtTicks, "lost_at_ticks"),
@@ -149,6 +151,7 @@ public static class ManagedVolumeCodec
         Error = model.Error,
         HasLease = model.HasLease,
         AcceptsLeaseTerms = model.AcceptsLeaseTerms,
+        Promises = ToProto(model.Promises),
         FinalSnapshot = ToProto(model.FinalSnapshot),
         Missing = model.IsMissing,
         NeedsRestart = model.NeedsRestart,
@@ -167,6 +170,7 @@ public static class ManagedVolumeCodec
         Error = proto.Error,
         HasLease = proto.HasLease,
         AcceptsLeaseTerms = proto.AcceptsLeaseTerms,
+        Promises = ToModel(proto.Promises),
         FinalSnapshot = ToModel(proto.FinalSnapshot),
         IsMissing = proto.Missing,
         NeedsRestart = proto.NeedsRestart,
@@ -177,6 +181,7 @@ public static class ManagedVolumeCodec
         VolumeId = model.Id.ToString(),
         Epoch = model.Epoch,
         RenewsLease = model.RenewsLease,
+        Peers = { model.Peers.Select(ToProto) },
         FailoverTimeoutTicks = model.LeaseTerms.FailoverTimeout.Ticks,
         ReplicasDown = model.AreReplicasDown,
         Newest = ToProto(model.Newest),
@@ -190,6 +195,7 @@ public static class ManagedVolumeCodec
         new(FieldReader.RequiredId<VolumeId>(proto.VolumeId, "volume_id"), proto.Epoch)
         {
             RenewsLease = proto.RenewsLease,
+            Peers = FieldReader.List(proto.Peers, "peers", ToModel),
             LeaseTerms = new(new TimeSpan(proto.FailoverTimeoutTicks)),
             AreReplicasDown = proto.ReplicasDown,
             Newest = ToModel(proto.Newest),
@@ -198,6 +204,34 @@ public static class ManagedVolumeCodec
             Needed = proto.NeededComplete ? proto.Needed.Select(ToModel).ToValueList() : default(ValueList<CopyStamp>?),
         };
 
+    private static V1.VolumePromiseStatus? ToProto(PromiseStatus? model) => model is null ? null : new()
+    {
+        WitnessNodeIds = { model.Witnesses.Select(static id => id.ToString()) },
+        FailoverTimeoutTicks = model.Terms.FailoverTimeout.Ticks,
+        QuietTicks = model.QuietFor.Ticks,
+        PromisedAtTicks = model.PromisedAt.Ticks,
+    };
+
+    private static PromiseStatus? ToModel(V1.VolumePromiseStatus? proto) => proto is null ? null : new()
+    {
+        Witnesses = proto.WitnessNodeIds.Select(static id => FieldReader.RequiredId<NodeId>(id, "witness_node_ids")).ToValueList(),
+        Terms = new(new TimeSpan(Math.Clamp(proto.FailoverTimeoutTicks, 0, VolumeLease.FailOverAfter.Ticks))),
+        QuietFor = new TimeSpan(proto.QuietTicks),
+        PromisedAt = FieldReader.Time(proto.PromisedAtTicks, "promised_at_ticks"),
+    };
+
+    private static V1.VolumePeer ToProto(VolumePeer model) => new()
+    {
+        NodeId = model.NodeId.ToString(),
+        Address = model.Address.ToString(),
+        UdpPort = model.UdpPort,
+        Key = FieldReader.ToBytes(model.Key),
+    };
+
+    private static VolumePeer ToModel(V1.VolumePeer proto) => new(
+        FieldReader.RequiredId<NodeId>(proto.NodeId, "node_id"), FieldReader.OptionalAddress(proto.Address, "address"),
+        proto.UdpPort, FieldReader.Number128(proto.Key, "key"));
+
     private static V1.VolumeHolder ToProto(VolumeHolder model) => new()
     {
         NodeId = model.NodeId.ToString(),
@@ -205,6 +239,7 @@ public static class ManagedVolumeCodec
         AnsweredEpoch = model.Answered,
         RetireAs = model.RetireAs,
         Leaving = model.IsLeaving,
+        Witness = model.IsWitness,
         Stale = model.IsStale,
         Error = model.Error,
     };
@@ -216,6 +251,7 @@ public static class ManagedVolumeCodec
         Answered = proto.AnsweredEpoch,
         RetireAs = proto.RetireAs,
         IsLeaving = proto.Leaving,
+        IsWitness = proto.Witness,
         IsStale = proto.Stale,
         Error = proto.Error,
     };

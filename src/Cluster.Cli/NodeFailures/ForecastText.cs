@@ -19,7 +19,9 @@ internal static class ForecastText
         ];
         if (!quorum.Holds)
         {
-            lines.Add("  other containers keep running, but nothing is rescheduled, and replicated volumes are fenced");
+            lines.Add(
+                "  other containers keep running, but nothing is rescheduled, and replicated volumes are fenced if they lose a replica"
+            );
         }
 
         lines.AddRange(forecast.Services.SelectMany(Describe).DefaultIfEmpty("no service is affected"));

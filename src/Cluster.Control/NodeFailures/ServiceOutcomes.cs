@@ -80,7 +80,9 @@ internal sealed class ServiceOutcomes(
         !hasQuorum
         && VolumeGroup
             .NamesOf(before, before.GetService(task.ServiceId)!, task.Template, task.Slot)
-            .Any(name => before.FindVolume(task.NodeId, name) is { IsLeased: true });
+            .Any(name =>
+                before.FindVolume(task.NodeId, name) is { } volume && WitnessRules.IsFencedWithoutQuorum(after, volume)
+            );
 
     private bool Runs(TaskRecord task, HashSet<int> slotsBefore)
     {

@@ -31,7 +31,7 @@ internal sealed class VolumeOutcomes(LeaderView leader, StoreView after, bool ha
                 {
                     yield return volume with
                     {
-                        Effect = hasQuorum ? VolumeEffect.LosesReplica : VolumeEffect.Fenced,
+                        Effect = IsFenced(record) ? VolumeEffect.Fenced : VolumeEffect.LosesReplica,
                         Source = DataSource.Primary,
                         Loss = TimeSpan.Zero,
                     };
@@ -42,9 +42,11 @@ internal sealed class VolumeOutcomes(LeaderView leader, StoreView after, bool ha
         bool IsAffected(VolumeRecord volume)
         {
             bool losesReplica = volume.Holders.Any(holder => !holder.IsLeaving && lost.Contains(holder.NodeId));
-            return volume.IsLeased && after.IsUp(volume.NodeId) && (losesReplica || !hasQuorum);
+            return volume.IsLeased && after.IsUp(volume.NodeId) && (losesReplica || IsFenced(volume));
         }
     }
+
+    private bool IsFenced(VolumeRecord volume) => !hasQuorum && WitnessRules.IsFencedWithoutQuorum(after, volume);
 
     private VolumeForecast WithoutPrimary(VolumeForecast volume, VolumeGroup group, VolumeRecord? record)
     {

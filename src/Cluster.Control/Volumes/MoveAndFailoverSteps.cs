@@ -226,6 +226,13 @@ internal sealed class MoveAndFailoverSteps(WorkingTransaction view, NodeSet load
             return;
         }
 
+        // Removing the primary's node is the user's statement that it is off.
+        if (_home is { Status.HasLeft: false } && _volumes.Any(WitnessRules.MayBeExtended))
+        {
+            Block($"cannot fail over from {HomeName}: {WitnessRules.Explain(HomeName)}");
+            return;
+        }
+
         Result<NodeId> target = Targets.Choose();
         if (target.Error is { } error) Block($"cannot fail over from {HomeName}: {error.Message}");
         if (!target.IsOk || !MayRetry()) return;

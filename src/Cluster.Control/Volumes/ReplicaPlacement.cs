@@ -54,6 +54,9 @@ internal static class ReplicaPlacement
         if (missing <= 0 || home.Description.SnapshotLack.Length > 0 || !home.Description.CopiesVolumes) return volume;
         VolumeTargets targets = new(view, load, group);
         VolumeRecord[] siblings = group.Records(view);
+
+        // A replica that fails together with the quorum cannot promise, so its primary would be fenced.
+        bool needsEveryManager = view.Nodes.Count(static node => node.Manager is not null) <= 2;
         NodeRecord[] chosen =
         [
             .. view.Nodes.Where(node => node.IsAvailable() && node.Description.CopiesVolumes && node.Id != home.Id
@@ -61,8 +64,10 @@ internal static class ReplicaPlacement
                 .OrderBy(node => targets.FindObstacle(node.Id) is not null)
                 .ThenBy(static node => node.Description.SnapshotLack.Length > 0)
                 .ThenByDescending(node => siblings.Count(other => other.FindHolder(node.Id) is { IsLeaving: false }))
+                .ThenBy(node => needsEveryManager && node.Manager is not null)
                 .ThenBy(node => view.Volumes.Count(
                 other => other.NodeId == node.Id || other.FindHolder(node.Id) is not null))
+                .ThenBy(static node => node.Manager is not null)
                 .Take(missing),
         ];
         return chosen.Aggregate(volume, static (sum, node) => sum.With(new(node.Id)));

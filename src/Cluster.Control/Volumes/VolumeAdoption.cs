@@ -159,8 +159,14 @@ public static class VolumeAdoption
             TimeSpan left = former.Status.Since + VolumeLease.FailOverAfter - view.Now;
             bool mayStillWrite = volume.Record is { IsLeased: true, LostAt.IsNone: true } && left > TimeSpan.Zero;
             string wait = GoDuration.Format(TimeSpan.FromSeconds(Math.Ceiling(left.TotalSeconds)));
-            passes = true;
-            return mayStillWrite ? $"{former.Name} may still be writing to its volume: try again in {wait}" : null;
+            if (mayStillWrite)
+            {
+                passes = true;
+                return $"{former.Name} may still be writing to its volume: try again in {wait}";
+            }
+
+            bool mayBeExtended = volume.Record is { IsLeased: true } record && WitnessRules.MayBeExtended(record);
+            return mayBeExtended ? WitnessRules.Explain(former.Name) : null;
         }
 
         TaskRecord? user = VolumeGroup.Of(view, volume.NodeId, volume.Name).Tasks.Find(static task => task.IsLive());

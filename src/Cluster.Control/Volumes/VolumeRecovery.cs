@@ -140,6 +140,9 @@ internal static class VolumeRecovery
             WantedNode = default,
             SealedEpoch = 0,
             LostAt = default,
+
+            // The primary may have other witnesses by now, so none counts until it has reported them.
+            HasWitnesses = volume.HasCopies && WitnessRules.AreStored(transaction),
             FinalSnapshot = default,
             Failures = 0,
             Event = null,

@@ -40,7 +40,8 @@ public sealed class VolumeSupervisor(ClusterTime? ledSince = null)
             LeaseTerms terms = PrimaryLease.TermsFor(transaction, status);
             if (renews)
             {
-                volume = heard.Lease.Renew(transaction, volume, terms) with { LostAt = default };
+                volume = heard.Lease.Renew(transaction, volume, WitnessRules.LongestTerms(terms, status.Promises)) with { LostAt = default };
+                volume = WitnessRules.Renew(transaction, volume, status.Promises);
                 volume = NoteRenewal(transaction, volume, status);
             }
             else if (FailoverRules.IsPrimaryLost(volume, !isUp || isMissing, heard.Lease.ExpiresAt, transaction.Now))
@@ -48,6 +49,9 @@ public sealed class VolumeSupervisor(ClusterTime? ledSince = null)
                 volume = NoteLoss(transaction, volume, heard.Lease);
             }
 
+            // A primary that lacks its data gets no renewal, and has then nobody to ask for promises.
+            if (node == volume.NodeId && status is { IsMissing: true, Promises: null or { Witnesses.IsEmpty: true } })
+                volume = volume with { HasWitnesses = false };
             if (isCurrent)
                 volume = node == volume.NodeId ? OfHome(volume, status) : OfHolder(transaction, volume, node, status);
             if (isCurrent && IsBehindReplica(volume, status, heard)) volume = volume.Enter(volume.Phase, transaction.Now);
@@ -57,6 +61,7 @@ public sealed class VolumeSupervisor(ClusterTime? ledSince = null)
             {
                 RenewsLease = renews,
                 LeaseTerms = terms,
+                Peers = WitnessRules.PeersOf(transaction, volume, node, renews),
                 AreReplicasDown = volume.Holders.All(
                     holder => holder.IsLeaving || transaction.GetNode(holder.NodeId) is not { Status.State: not NodeState.Down }),
             });
@@ -108,6 +113,15 @@ public sealed class VolumeSupervisor(ClusterTime? ledSince = null)
         return volume with { LostAt = lease.RenewedAt, ActiveAt = activeAt };
     }
 
+    /// <summary>The primary has written for as long as it got promises, and nothing was replicated meanwhile.</summary>
+    private static VolumeRecord NotePromise(WorkingTransaction transaction, VolumeRecord volume, ClusterTime promisedAt)
+    {
+        if (promisedAt.IsNone || volume.LostAt.IsNone) return volume;
+        TimeSpan age = ByPrimaryClock(transaction, volume, transaction.Now) - promisedAt;
+        ClusterTime lastContact = age > TimeSpan.Zero ? transaction.Now + -age : transaction.Now;
+        return volume with { LostAt = ClusterTime.Later(volume.LostAt, lastContact), ActiveAt = ClusterTime.Later(volume.ActiveAt, promisedAt) };
+    }
+
     private static ClusterTime ByPrimaryClock(StoreView view, VolumeRecord volume, ClusterTime time) =>
         time + (view.GetNode(volume.NodeId)?.Status.ClockSkew ?? TimeSpan.Zero);
 
@@ -133,9 +147,13 @@ public sealed class VolumeSupervisor(ClusterTime? ledSince = null)
     {
         VolumeHolder holder = volume.FindHolder(node)!;
         holder = holder with { Error = ErrorOf(holder.Error, status) };
-        if (volume.Phase == VolumePhase.Asking
-            && (status is { Duty: VolumeDuty.Answer, IsDone: true } || status.Error.Length > 0))
+        bool isAnswer = status is { Duty: VolumeDuty.Answer, IsDone: true } || status.Error.Length > 0;
+        if (volume.Phase == VolumePhase.Asking && isAnswer && WitnessRules.HavePromisesEnded(transaction, volume, status.Promises))
+        {
+            if (holder.Answered != volume.Epoch) volume = NotePromise(transaction, volume, status.Promises?.PromisedAt ?? default);
             holder = holder with { Copy = status.Copy, Answered = volume.Epoch };
+        }
+
         switch (status)
         {
             case { Duty: VolumeDuty.Drop, IsDone: true }:

@@ -86,6 +86,7 @@ internal sealed class RunningAgent : IAgentRole
             Images = engine.Images,
             Logs = engine.Logs,
             Volumes = volumeEngine.Runtime,
+            PeerDatagrams = new Cluster.Network.Volumes.PeerDatagrams(),
             Networks = containers.NetworksOfCluster,
             Others = containers,
             Proxy = network.Proxy,

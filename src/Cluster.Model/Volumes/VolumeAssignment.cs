@@ -149,6 +149,9 @@ public sealed record VolumeStatus(VolumeId Id, long Epoch, VolumeDuty Duty)
     /// <summary>Whether the agent obeys <see cref="VolumeAdvice.LeaseTerms"/>.</summary>
     public bool AcceptsLeaseTerms { get; init; }
 
+    /// <summary>Null if the agent neither asks for promises nor makes them.</summary>
+    public PromiseStatus? Promises { get; init; }
+
     /// <summary>The snapshot after which nothing has written to the volume, because the primary shuts down.</summary>
     public CopyStamp FinalSnapshot { get; init; }
 
@@ -167,6 +170,9 @@ public sealed record VolumeAdvice(VolumeId Id, long Epoch)
 
     /// <summary>The times of the renewed lease.</summary>
     public LeaseTerms LeaseTerms { get; init; }
+
+    /// <summary>With a renewal, the holders whose promises extend the lease. Otherwise the primary that may get promises.</summary>
+    public ValueList<VolumePeer> Peers { get; init; } = [];
 
     /// <summary>Whether no node is up that could fetch a snapshot.</summary>
     public bool AreReplicasDown { get; init; }

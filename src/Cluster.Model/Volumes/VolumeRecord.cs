@@ -53,13 +53,16 @@ public sealed record VolumeRecord
     /// <summary>Whether the home is known to stop the tasks when its lease ends. A failover needs this.</summary>
     public bool IsGuarded { get; init; }
 
+    /// <summary>Whether the primary may extend its lease with promises. Stored from <see cref="FeatureLevels.Fourth"/> on.</summary>
+    public bool HasWitnesses { get; init; }
+
     /// <summary>Whether the home must stop the tasks once, to put the volume where it can take snapshots.</summary>
     public bool NeedsRestart { get; init; }
 
     /// <summary>Whether that restart was tried. It is not repeated before the settings or the home change.</summary>
     public bool WasRestarted { get; init; }
 
-    /// <summary>Set when the lease of a lost home has certainly ended: the time at which it was last renewed.</summary>
+    /// <summary>Set when the last lease that a leader gave a lost home has ended: the time at which it was last renewed.</summary>
     public ClusterTime LostAt { get; init; }
 
     /// <summary>Null if the primary may hold a lease of the default length.</summary>
@@ -206,6 +209,9 @@ public sealed record VolumeHolder(NodeId NodeId)
 
     /// <summary>Whether the node must delete its copies.</summary>
     public bool IsLeaving { get; init; }
+
+    /// <summary>Whether the primary cannot extend its lease without this node. Stored from <see cref="FeatureLevels.Fourth"/> on.</summary>
+    public bool IsWitness { get; init; }
 
     /// <summary>Whether the replica was reported as stale, and has not recovered. Stored from <see cref="FeatureLevels.Third"/> on.</summary>
     public bool IsStale { get; init; }

@@ -24,11 +24,13 @@ internal sealed class ProbeListener : IDisposable
         Blocking = false,
     };
     private readonly ulong _run;
+    private readonly int _keptBytes;
 
     /// <exception cref="SocketException">The kernel refuses the socket.</exception>
-    public ProbeListener(ulong run)
+    public ProbeListener(ulong run, int keptBytes = KeptBytes)
     {
         _run = run;
+        _keptBytes = keptBytes;
         try
         {
             KeepOnlyProbes();
@@ -54,15 +56,35 @@ internal sealed class ProbeListener : IDisposable
                 return ids;
             }
 
-            int payload = (4 * (packet[0] & 0xf)) + UdpHeaderBytes;
-            if (payload <= length && ProbePayload.ReadId(packet[payload..length], _run) is { } id)
+            if (ProbePayload.ReadId(PayloadOf(packet[..length]), _run) is { } id)
             {
                 ids.Add(id);
             }
         }
     }
 
+    /// <summary>Waits for the next packet, and returns what follows its id.</summary>
+    public async Task<byte[]> ReadContentAsync(CancellationToken ct)
+    {
+        byte[] packet = new byte[_keptBytes];
+        while (true)
+        {
+            int length = await _socket.ReceiveAsync(packet, SocketFlags.None, ct);
+            ReadOnlySpan<byte> payload = PayloadOf(packet.AsSpan(0, length));
+            if (ProbePayload.ReadId(payload, _run) is not null)
+            {
+                return payload[ProbePayload.HeaderBytes..].ToArray();
+            }
+        }
+    }
+
     public void Dispose() => _socket.Dispose();
+
+    private static ReadOnlySpan<byte> PayloadOf(ReadOnlySpan<byte> packet)
+    {
+        int start = (4 * (packet[0] & 0xf)) + UdpHeaderBytes;
+        return start <= packet.Length ? packet[start..] : [];
+    }
 
     /// <summary>Without a filter, the overlay's own traffic would fill the buffer.</summary>
     private unsafe void KeepOnlyProbes()
@@ -76,7 +98,7 @@ internal sealed class ProbeListener : IDisposable
             new(loadHeaderLength, 0, 0, 0),
             new(loadWordBehindHeader, 0, 0, UdpHeaderBytes + ProbePayload.RunOffset),
             new(jumpIfEqual, IfTrue: 0, IfFalse: 1, (uint)(_run >> 32)),
-            new(keep, 0, 0, KeptBytes),
+            new(keep, 0, 0, (uint)_keptBytes),
             new(keep, 0, 0, 0),
         ];
         fixed (FilterStep* first = steps)

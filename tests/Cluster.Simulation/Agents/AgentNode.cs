@@ -42,14 +42,15 @@ internal sealed class AgentNode
         _random = new Random(world.Random.Next());
         Endpoint = new Endpoint(IsManager: false, number);
         Name = Endpoint.ToString();
+        bool makesPromises = world.Volumes is not null && number is not (3 or 5);
         Description = new NodeDescription
         {
             Hostname = $"host{number}",
             Os = "linux",
             Architecture = "amd64",
 
-            // Only readiness checks need it, and it would change the histories of the kept seeds.
-            FeatureLevel = world.Stacks is null ? 0 : world.FeatureLevel,
+            // Only readiness checks and promises need it, and it would change the histories of the kept seeds.
+            FeatureLevel = world.Stacks is not null || makesPromises ? world.FeatureLevel : 0,
             Resources = new Resources(_random.Next(1, 9) * 1_000_000_000L, _random.Next(1, 17) * (1L << 30)),
 
             // Not drawn, as in ServiceDrafts.

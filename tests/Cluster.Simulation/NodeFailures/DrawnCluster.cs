@@ -146,7 +146,7 @@ internal sealed class DrawnCluster
             .DefaultIfEmpty()
             .Max();
 
-    private void Join()
+    public void Join()
     {
         World.Volumes!.DisturbsMoves = false;
         World.StartCluster();
@@ -227,7 +227,7 @@ internal sealed class DrawnCluster
         volume.FindHolder(node.Id) is not { } holder
         || (holder.Copy?.TakenAt ?? default) == NewestSnapshot(volume.Name, [node]);
 
-    private void RunUntil(Func<bool> holds)
+    public void RunUntil(Func<bool> holds)
     {
         TimeSpan limit = World.Queue.Elapsed + TimeSpan.FromMinutes(3);
         while (!holds())
@@ -237,7 +237,7 @@ internal sealed class DrawnCluster
         }
     }
 
-    private void RunFor(TimeSpan time)
+    public void RunFor(TimeSpan time)
     {
         ClusterTime end = World.Queue.Now + time;
         while (World.Queue.Step(end))

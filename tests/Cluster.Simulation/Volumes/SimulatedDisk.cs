@@ -36,6 +36,7 @@ internal sealed class SimulatedDisk
     public SimulatedDisk(SimulationWorld world, AgentNode node, SimulatedMachine machine, Random random)
     {
         (_world, _node, _machine, _random) = (world, node, machine, random);
+        Peers = new(world, node, random);
         machine.FindVolume = name => Volumes.GetValueOrDefault(name)?.Identity;
         machine.Prepared += id =>
         {
@@ -53,6 +54,8 @@ internal sealed class SimulatedDisk
             foreach (string name in NamesOf(id)) Write(name);
         };
     }
+
+    public SimulatedPeerLink Peers { get; }
 
     /// <summary>Operations that need room fail.</summary>
     public bool IsFull { get; set; }
@@ -106,6 +109,15 @@ internal sealed class SimulatedDisk
             case AgentEffect.Send { Message: AgentMessage.VolumeReport report }:
                 _sentAt[report.Sequence] = Now;
                 break;
+            case AgentEffect.BeginPromiseRound round:
+                _sentAt[round.Round] = Now;
+                break;
+            case AgentEffect.SendDatagram send:
+                Peers.Send(send.Datagram);
+                break;
+            case AgentEffect.ListenToPeers listen:
+                Peers.IsListening = listen.IsOn;
+                break;
             case AgentEffect.GuardTasks guard:
                 Guard(guard.Tasks);
                 break;
@@ -130,6 +142,7 @@ internal sealed class SimulatedDisk
             if (_random.OneIn(2)) Try(operation);
         _running.Clear();
         _sentAt.Clear();
+        Peers.IsListening = false;
     }
 
     /// <summary>The containers write for the last time, and the run directory with the deadlines is gone.</summary>
@@ -149,6 +162,8 @@ internal sealed class SimulatedDisk
             else if (_deadlines.TryGetValue(id, out ClusterTime known)) next[id] = known;
         }
 
+        bool isLeaderLongGone = Now - _answeredAt > VolumeLease.FailOverAfter;
+        if (isLeaderLongGone && next.Values.Any(deadline => deadline > Now)) _world.Counts.Add("volume: promises outlast the lease");
         _deadlines = next;
         if (!_isWatching) Watch();
     }

@@ -18,7 +18,11 @@ internal sealed class VolumeFaults(SimulationWorld world, Random random)
     {
         if (world.IsCalm) return;
         VolumeRecord[] guarded = [.. world.History.Head.Volumes.Where(static volume => volume.IsGuarded)];
-        if (guarded.Length > 0)
+        if (guarded.Length > 0 && random.OneIn(3))
+        {
+            Partition(random.Pick(guarded));
+        }
+        else if (guarded.Length > 0)
         {
             VolumeRecord volume = random.Pick(guarded);
             Strike(volume.NodeId, random.Between(20, 110));
@@ -42,6 +46,39 @@ internal sealed class VolumeFaults(SimulationWorld world, Random random)
             else if (random.OneIn(3)) Fill(node);
             else Strike(node, random.Between(0.1, 70));
         });
+    }
+
+    /// <summary>
+    /// The nodes of a volume lose the managers, and get them back at different times. Meanwhile a path between them may
+    /// break in one direction, and one of them may restart.
+    /// </summary>
+    private void Partition(VolumeRecord volume)
+    {
+        AgentNode[] nodes = [.. world.Agents.Where(agent => agent.Id == volume.NodeId || volume.FindHolder(agent.Id) is not null)];
+        foreach (AgentNode node in nodes)
+        {
+            TimeSpan time = node.Id == volume.NodeId ? random.Between(40, 130) : random.Between(20, 80);
+            int directions = random.Next(3);
+            foreach (Endpoint manager in world.Managers.Select(static manager => manager.Endpoint))
+            {
+                if (directions != 0) CutOneWay(node.Endpoint, manager, time);
+                if (directions != 1) CutOneWay(manager, node.Endpoint, time);
+            }
+
+            world.Queue.Schedule(time * random.NextDouble(), () =>
+            {
+                if (world.IsCalm) return;
+                if (random.OneIn(5)) CutOneWay(node.Endpoint, random.Pick(nodes).Endpoint, random.Between(2, 60));
+                else if (random.OneIn(5)) Strike(node.Id, random.Between(0.1, 10));
+            });
+        }
+    }
+
+    private void CutOneWay(Endpoint from, Endpoint to, TimeSpan time)
+    {
+        world.Trace.Line("fault", $"{from} does not reach {to} for {time.TotalSeconds:0} s");
+        world.Network.Cut(from, to);
+        world.Queue.Schedule(time, () => world.Network.Heal(from, to));
     }
 
     private void Fill(NodeId id)

@@ -23,6 +23,7 @@ public sealed class FailoverRulesTests
     private VolumeAdvice? _advice;
     private bool _isAgentReleased;
     private CopyStamp _finalSnapshot;
+    private PromiseStatus? _promises;
 
     /// <summary>The replica stays at this snapshot. Null keeps it up to date.</summary>
     private VolumeCopy? _replica;
@@ -188,6 +189,57 @@ public sealed class FailoverRulesTests
         Assert.Equal(_replica.TakenAt, FailOver().From);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_replica_that_the_primary_may_not_know_takes_over_only_after_its_removal(bool isKnown)
+    {
+        _promises = new() { QuietFor = TimeSpan.FromHours(1) };
+        Start();
+        NodeId c = AddNode("c");
+        _scene.Do(tx => VolumeCommands.Update(tx, "data", default, 3, null));
+        _promises = _promises with { Witnesses = isKnown ? [_b, c] : [_b] };
+        Run(3);
+
+        _scene.SetState(_a, NodeState.Down);
+        _scene.SetState(_b, NodeState.Down);
+        Run(400);
+        if (!isKnown)
+        {
+            Assert.Equal(_a, Volume.NodeId);
+            Assert.EndsWith("run 'cluster node rm a'", Volume.Event!.Message, StringComparison.Ordinal);
+            _scene.Do(tx => NodeCommands.Remove(tx, _a, force: false));
+            Run(5);
+        }
+
+        Assert.Equal(c, Volume.NodeId);
+    }
+
+    [Fact]
+    public void Neither_a_requested_move_nor_a_removal_cuts_a_promise_short()
+    {
+        _promises = new() { QuietFor = 41 * Second };
+        Start();
+        _scene.SetState(_a, NodeState.Down);
+        _scene.Do(tx => VolumeCommands.Move(tx, "data", default, _b));
+        _scene.Do(tx => NodeCommands.Remove(tx, _a, force: false));
+        Run(60);
+        Assert.Equal(_a, Volume.NodeId);
+
+        _promises = new() { QuietFor = 42 * Second };
+        Run(5);
+        Assert.Equal(_b, Volume.NodeId);
+    }
+
+    [Fact]
+    public void Nodes_get_no_peers_while_a_manager_may_be_of_a_released_version()
+    {
+        _promises = new();
+        Start(FeatureLevels.Third);
+
+        Assert.Empty(_advice!.Peers);
+    }
+
     private void Start(int? featureLevel = null)
     {
         _scene = new(featureLevel: featureLevel);
@@ -285,6 +337,7 @@ public sealed class FailoverRulesTests
         {
             IsDone = true,
             HasLease = duty.IsLeased,
+            Promises = _promises,
             AcceptsLeaseTerms = !_isAgentReleased,
             Copy = _replica ?? FreshCopy,
             FinalSnapshot = node == _a ? _finalSnapshot : default,

@@ -196,7 +196,7 @@ sockets_of() { { find "/proc/$1/fd" -lname 'socket:*' -printf '%l\n' 2>/dev/null
 # Every word of the kernel's tables of sockets: the inodes are among them.
 known_sockets() {
     local namespace
-    for namespace in "/run/netns/$netns" "$node_run"/netns/* "$node_run"/networks/*; do
+    for namespace in "/run/netns/$netns" "$node_run"/{netns,networks,paths}/*; do
         nsenter --net="$namespace" cat /proc/thread-self/net/{tcp,tcp6,udp,udp6,unix,netlink,packet,raw} 2>/dev/null || true
     done | tr -s ' ' '\n' | sort -u
 }

@@ -115,6 +115,21 @@ public sealed class PathMonitor(ulong token, PathSender send)
     /// <summary>Returns the managers' table without the tasks to avoid, and the services that the node is cut off from.</summary>
     public (NetworkTable Table, ValueList<ServiceId> CutOff) Decide() => EndpointFilter.Apply(_table, ReachOf);
 
+    /// <summary>
+    /// Whether a route leads only to tasks that their nodes report as failed. If that lasts, the table may be out of date.
+    /// </summary>
+    /// <param name="decided">The result of <see cref="Decide"/>.</param>
+    public bool RoutesToFailedTasks(NetworkTable decided)
+    {
+        HashSet<ServiceId> routed = [.. decided.Routes.Select(static service => service.Id)];
+        return decided
+            .Tasks.Where(task => task.TakesConnections && routed.Contains(task.ServiceId))
+            .Any(task => ReachOf(task) == TaskReach.Failed);
+    }
+
+    /// <summary>Reports do not list standalone containers, each of which is its own service.</summary>
+    private static bool IsReported(TaskEndpoint task) => task.Id.Value != task.ServiceId.Value;
+
     private uint OffsetOf(PathKey key) =>
         unchecked((uint)((((ulong)key.Peer.Value ^ token) * 0x9e3779b97f4a7c15) >> 32));
 
@@ -134,7 +149,7 @@ public sealed class PathMonitor(ulong token, PathSender send)
     private TaskReach ReachOf(TaskEndpoint task)
     {
         if (task.NodeAddress == _table.NodeAddress)
-            return _own.HasFailed(task.Id) ? TaskReach.Failed : TaskReach.Good;
+            return IsReported(task) && _own.HasFailed(task.Id) ? TaskReach.Failed : TaskReach.Good;
 
         TaskReach? plain = ReachOf(task, new PathKey(task.NodeAddress, IsEncrypted: false));
         TaskReach? encrypted = ReachOf(task, new PathKey(task.NodeAddress, IsEncrypted: true));
@@ -144,7 +159,7 @@ public sealed class PathMonitor(ulong token, PathSender send)
 
     private TaskReach? ReachOf(TaskEndpoint task, PathKey key)
     {
-        TaskReach? reach = _paths.GetValueOrDefault(key)?.ReachOf(task.Id);
+        TaskReach? reach = _paths.GetValueOrDefault(key)?.ReachOf(task);
         if (reach != TaskReach.SmallPacketsOnly)
             return reach;
 
@@ -160,9 +175,9 @@ public sealed class PathMonitor(ulong token, PathSender send)
         public NodeEndpoint[] Nodes { get; set; } = [];
 
         /// <summary>Returns null if traffic to the task does not take this path.</summary>
-        public TaskReach? ReachOf(TaskId task)
+        public TaskReach? ReachOf(TaskEndpoint task)
         {
-            if (!Tasks.IsListed(task))
+            if (!Tasks.IsListed(task.Id))
                 return null;
             TaskReach ofPath = Verdict switch
             {
@@ -173,7 +188,8 @@ public sealed class PathMonitor(ulong token, PathSender send)
                 { State: PathState.Unreachable } => TaskReach.Unreachable,
                 _ => TaskReach.Unknown,
             };
-            return Tasks.HasFailed(task) && ofPath < TaskReach.Failed ? TaskReach.Failed : ofPath;
+            bool hasFailed = IsReported(task) && Tasks.HasFailed(task.Id);
+            return hasFailed && ofPath < TaskReach.Failed ? TaskReach.Failed : ofPath;
         }
     }
 }

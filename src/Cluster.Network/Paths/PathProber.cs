@@ -31,6 +31,7 @@ internal sealed partial class PathProber : IDisposable
     private readonly ILogger _logger;
     private HashSet<NodeId> _avoided = [];
     private ValueList<ServiceId> _cutOff;
+    private bool _routesToFailedTasks;
     private long _ejections;
 
     public PathProber(string directory, RouteSocket routes, ILogger logger)
@@ -47,7 +48,7 @@ internal sealed partial class PathProber : IDisposable
         get
         {
             lock (_lock)
-                return new NodePaths(_monitor.Peers, _cutOff);
+                return new NodePaths(_monitor.Peers, _cutOff) { RoutesToFailedTasks = _routesToFailedTasks };
         }
     }
 
@@ -86,6 +87,7 @@ internal sealed partial class PathProber : IDisposable
         lock (_lock)
         {
             (NetworkTable table, _cutOff) = _monitor.Decide();
+            _routesToFailedTasks = _monitor.RoutesToFailedTasks(table);
             return table;
         }
     }

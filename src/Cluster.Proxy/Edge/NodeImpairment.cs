@@ -4,12 +4,12 @@ using Cluster.Proxy.Routing;
 namespace Cluster.Proxy.Edge;
 
 /// <summary>
-/// What keeps a node from serving, and the rule that compares it with a peer. A node fails only for a peer that has a
-/// daemon and is not isolated. Such a peer never fails by this rule, so not all nodes can. Pure.
+/// What keeps a node from serving, and the rule that compares it with a peer. A node fails only for a peer that is not
+/// isolated, and a stale one only for a peer that is not stale either. So not all nodes can fail. Pure.
 /// </summary>
 /// <param name="Paths">What clusterd has reported last.</param>
 /// <param name="HasDaemon">Whether clusterd still reports. Otherwise paths and tasks may be out of date.</param>
-/// <param name="FailingTasks">Without a daemon, some of the tasks that fail, as <c>SERVICE-ID/TASK-ID</c>.</param>
+/// <param name="FailingTasks">If it may be stale, some of the tasks that fail, as <c>SERVICE-ID/TASK-ID</c>.</param>
 internal sealed record NodeImpairment(V1.ProxyPaths Paths, bool HasDaemon, IReadOnlyList<string> FailingTasks)
 {
     public static readonly NodeImpairment Unknown = new(new(), HasDaemon: false, []);
@@ -24,9 +24,12 @@ internal sealed record NodeImpairment(V1.ProxyPaths Paths, bool HasDaemon, IRead
     /// <summary>A service is impaired if one of this many tasks fails.</summary>
     private const int FailingOneIn = 4;
 
-    public bool IsImpaired => HasDaemon ? IsIsolated : FailingTasks.Count > 0;
+    public bool IsImpaired => IsIsolated || FailingTasks.Count > 0;
 
-    private bool IsIsolated => Paths.BrokenPercent > Half && Paths.HasCutOffServices;
+    /// <summary>Whether the node may have missed a deployment, for lack of its daemon or of the managers.</summary>
+    public bool MayBeStale => !HasDaemon || Paths.RoutesToFailedTasks;
+
+    private bool IsIsolated => HasDaemon && Paths.BrokenPercent > Half && Paths.HasCutOffServices;
 
     public static V1.ProxyPaths Summarize(NodePaths paths)
     {
@@ -36,6 +39,7 @@ internal sealed record NodeImpairment(V1.ProxyPaths Paths, bool HasDaemon, IRead
         {
             BrokenPercent = 100 * broken / Math.Max(peers.Length, 1),
             HasCutOffServices = !paths.CutOffServices.IsEmpty,
+            RoutesToFailedTasks = paths.RoutesToFailedTasks,
             Peers =
             {
                 peers
@@ -72,14 +76,13 @@ internal sealed record NodeImpairment(V1.ProxyPaths Paths, bool HasDaemon, IRead
             return null;
         }
 
-        if (!HasDaemon)
+        if (FailingTasks.Count > 0 && peer.HasReplacedTask)
         {
-            return peer.HasReplacedTask
-                ? "clusterd does not respond, and the node still uses tasks that were replaced"
-                : null;
+            string cause = HasDaemon ? "the managers send no updates" : "clusterd does not respond";
+            return $"{cause}, and the node still uses tasks that were replaced";
         }
 
-        return Paths.BrokenPercent - peer.BrokenPercent >= LeastDifference
+        return IsIsolated && Paths.BrokenPercent - peer.BrokenPercent >= LeastDifference
             ? "the node cannot reach the tasks of most other nodes"
             : null;
     }

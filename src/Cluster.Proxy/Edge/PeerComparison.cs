@@ -71,7 +71,8 @@ internal sealed class PeerComparison(TimeProvider time) : IAsyncDisposable
         }
 
         context.Response.Headers[BrokenPathsHeader] = own.Paths.BrokenPercent.ToString(CultureInfo.InvariantCulture);
-        if (NodeImpairment.HasReplacedAny(map, context.Request.Headers.GetCommaSeparatedValues(FailingTasksHeader)))
+        string[] failing = context.Request.Headers.GetCommaSeparatedValues(FailingTasksHeader);
+        if (!own.MayBeStale && NodeImpairment.HasReplacedAny(map, failing))
         {
             context.Response.Headers[ReplacedHeader] = "true";
         }

@@ -68,13 +68,20 @@ internal sealed class ServingMonitor(TimeProvider time) : IAsyncDisposable
                 pool.Outliers.Review();
             }
 
-            RetryClosedPorts(hasDaemon);
-            Peers.Update(new(_paths, hasDaemon, hasDaemon ? [] : NodeImpairment.FindFailingTasks(_map)), _healthPort);
+            NodeImpairment own = new(_paths, hasDaemon, []);
+            RetryClosedPorts(own.MayBeStale);
+            Peers.Update(
+                own with
+                {
+                    FailingTasks = own.MayBeStale ? NodeImpairment.FindFailingTasks(_map) : [],
+                },
+                _healthPort
+            );
         }
     }
 
     /// <summary>Spares visitors the attempts. A task on trial is left to them, so that its failures are counted.</summary>
-    private void RetryClosedPorts(bool hasDaemon)
+    private void RetryClosedPorts(bool mayBeStale)
     {
         foreach (var ended in _connections.Where(static connection => connection.Value.IsCompleted).ToList())
         {
@@ -86,7 +93,7 @@ internal sealed class ServingMonitor(TimeProvider time) : IAsyncDisposable
             where route.Spec.Servers is null
             from task in route.Tasks.Tasks
             where task.IsClosed(route.Spec.Port)
-            where !hasDaemon || IsSpared(route.Tasks, task)
+            where mayBeStale || IsSpared(route.Tasks, task)
             select (task, route.Spec.Port);
         foreach ((Backend task, int port) in closed.Except(_connections.Keys).ToList())
         {

@@ -88,6 +88,21 @@ public sealed class PeerComparisonTests : ReplicatedSite
         await BecomesAsync(Healthy);
     }
 
+    [Fact]
+    public async Task A_node_that_has_missed_a_deployment_fails_unless_its_peer_is_stale_too()
+    {
+        PeerPath peer = new(new NodeId(2), NetworkAddress.From(AddressOf(2)), PathState.Healthy);
+        NodePaths stale = new([peer], []) { RoutesToFailedTasks = true };
+        await RouteAsync([1, 4], node: 1);
+        await RouteAsync([1, 2], node: 2);
+        await TellAsync(new() { Paths = NodeImpairment.Summarize(stale) }, node: 1);
+        Assert.Equal("200 1", await VisitAllAsync());
+        await BecomesAsync("503 the managers send no updates, and the node still uses tasks that were replaced");
+
+        await TellAsync(new() { Paths = NodeImpairment.Summarize(stale) }, node: 2);
+        await BecomesAsync(Healthy);
+    }
+
     [Theory]
     [InlineData(100, true, 50, true)]
     [InlineData(66, true, 33, true)]

@@ -22,7 +22,7 @@ public sealed record StoredStatus(TaskId TaskId, TaskStatus Status, bool IsClear
 public abstract record AgentStateChange
 {
     /// <summary>
-    /// Whether the change may be buffered and written with a later one. That is safe if a machine crash also destroys
+    /// Whether the change may be synced with a later one. That is safe if a machine crash also destroys
     /// everything that depends on it, and the managers resend it. Network endpoints may change constantly.
     /// </summary>
     public virtual bool MayWait => false;

@@ -24,7 +24,7 @@ public sealed class AgentStateBuilder
     public ulong Incarnation { get; private set; }
 
     /// <summary>
-    /// Returns whether all these changes may be buffered: each allows it, and none changes the incarnation.
+    /// Returns whether all these changes may be synced later: each allows it, and none changes the incarnation.
     /// </summary>
     public bool MayWait(IReadOnlyList<AgentStateChange> changes) =>
         changes.All(change => change.MayWait && (change is not AgentStateChange.Position position || position.Incarnation == Incarnation));

@@ -6,16 +6,13 @@ namespace Cluster.Agent.State;
 /// <summary>
 /// The agent's state on disk: a log of changes, compacted (written to a new file, synced, renamed) when most of it is
 /// outdated. One thread uses it. When <see cref="Append"/> returns, the changes survive a machine crash, except those
-/// that may be buffered. A damaged file is set aside and treated as empty; the containers still exist, and are adopted
+/// that need no sync. A damaged file is set aside and treated as empty; the containers still exist, and are adopted
 /// when the managers resend the assignments. Even on a full disk, the agent must be able to store which container to
 /// remove. So the file and a spare have preallocated space, and take turns while the disk has no other.
 /// </summary>
 public sealed class AgentStateFile : IDisposable
 {
     private const long SmallestCompaction = 1 << 20;
-
-    /// <summary>The maximum size of the changes buffered for a later write.</summary>
-    private const long MostWaitingBytes = 1 << 18;
     private const UnixFileMode OnlyOwner = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     private readonly string _path;
@@ -71,7 +68,8 @@ public sealed class AgentStateFile : IDisposable
             StateFileFormat.WriteChange(_buffer, change);
         }
 
-        if (!mayWait || _buffer.Length > MostWaitingBytes) Flush();
+        bool isLogFull = _length + _buffer.Length >= _compactAt;
+        if (!mayWait || isLogFull || !TryWriteWithoutSync()) Flush();
     }
 
     /// <summary>Makes durable the changes that <see cref="Append"/> could not write.</summary>
@@ -95,6 +93,20 @@ public sealed class AgentStateFile : IDisposable
         if (!_isDisposed && _buffer.Length > 0) TryFlush();
         _handle?.Dispose();
         _isDisposed = true;
+    }
+
+    /// <summary>The kernel's rules outlive a killed daemon, so its successor must not replace them with older endpoints.</summary>
+    private bool TryWriteWithoutSync()
+    {
+        try
+        {
+            WriteBuffer(_handle!);
+            return true;
+        }
+        catch (IOException)
+        {
+            return false;
+        }
     }
 
     private void TryFlush()

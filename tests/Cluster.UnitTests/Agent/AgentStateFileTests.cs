@@ -46,6 +46,7 @@ public sealed class AgentStateFileTests : IDisposable
     [Theory]
     [InlineData(AssignmentKind.Routes)]
     [InlineData(AssignmentKind.Service)]
+    [InlineData(AssignmentKind.Endpoint)]
     public void Writes_changes_of_access_at_once(AssignmentKind kind)
     {
         PackedItem item = new(new AssignmentKey(kind, 1), 2, Google.Protobuf.ByteString.Empty);
@@ -55,6 +56,7 @@ public sealed class AgentStateFileTests : IDisposable
             long before = new FileInfo(Path).Length;
             file.Append([change]);
             Assert.True(new FileInfo(Path).Length > before, $"a crash would lose {change}");
+            Assert.Equal(kind == AssignmentKind.Endpoint, change.MayWait);
         }
     }
 

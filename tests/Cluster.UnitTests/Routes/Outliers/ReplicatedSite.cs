@@ -78,7 +78,8 @@ public abstract class ReplicatedSite : IAsyncLifetime
 
     protected static Task ServeAsync(HttpContext context) => context.Response.WriteAsync($"{TaskOf(context)}");
 
-    protected static Task HangAsync(HttpContext context) => Task.Delay(Timeout.Infinite, context.RequestAborted);
+    protected static Task HangAsync(HttpContext context) =>
+        Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, context.RequestAborted);
 
     protected static Task FailAsync(HttpContext context)
     {
@@ -93,13 +94,14 @@ public abstract class ReplicatedSite : IAsyncLifetime
 
     protected Task<V1.ProxyStatus> TellAsync(V1.ProxyRequest request, int node = 1)
     {
-        if (!_nodes.ContainsKey(node))
+        if (!_nodes.TryGetValue(node, out var known))
         {
             ManualTime time = new();
-            _nodes[node] = (new(port => EndpointOf(node, port), time), time);
+            known = (new(port => EndpointOf(node, port), time), time);
+            _nodes[node] = known;
         }
 
-        return _nodes[node].Proxy.HandleAsync(request);
+        return known.Proxy.HandleAsync(request);
     }
 
     protected Task RouteAsync(int[] tasks, int node = 1, string options = "", uint canary = 0)

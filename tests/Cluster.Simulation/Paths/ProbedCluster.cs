@@ -106,7 +106,7 @@ internal sealed class ProbedCluster
         new()
         {
             Id = node.Task,
-            ServiceId = new ServiceId(1),
+            ServiceId = new ServiceId(1_000_000),
             NodeId = node.Id,
             NodeAddress = node.Address,
             Addresses = [new AttachedAddress(Ingress.Id, node.Address)],

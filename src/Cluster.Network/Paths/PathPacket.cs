@@ -43,7 +43,7 @@ internal static class PathPacket
         BinaryPrimitives.WriteUInt64BigEndian(packet[DigestAt..], message.Digest);
         for (int i = 0; i < message.Tasks.Count; i++)
             BinaryPrimitives.WriteUInt32BigEndian(packet[(TasksAt + (sizeof(uint) * i))..], message.Tasks[i]);
-        BinaryPrimitives.WriteUInt16BigEndian(packet[ChecksumAt..], Checksum(packet));
+        BinaryPrimitives.WriteUInt16BigEndian(packet[ChecksumAt..], InternetChecksum.Of(packet));
         return packet;
     }
 
@@ -60,7 +60,7 @@ internal static class PathPacket
             (EchoReply, ReportIdentifier) => PathMessageKind.Report,
             _ => null,
         };
-        if (kind is null || Checksum(packet) != 0)
+        if (kind is null || InternetChecksum.Of(packet) != 0)
             return null;
 
         PathMessage message = new(
@@ -81,16 +81,5 @@ internal static class PathPacket
         for (int i = 0; i < tags.Length; i++)
             tags[i] = BinaryPrimitives.ReadUInt32BigEndian(bytes[(sizeof(uint) * i)..]);
         return tags;
-    }
-
-    /// <summary>RFC 1071. An odd last byte is padding, and so zero.</summary>
-    private static ushort Checksum(ReadOnlySpan<byte> packet)
-    {
-        uint sum = 0;
-        for (int i = 0; i + 1 < packet.Length; i += 2)
-            sum += BinaryPrimitives.ReadUInt16BigEndian(packet[i..]);
-        while (sum > ushort.MaxValue)
-            sum = (sum & ushort.MaxValue) + (sum >> 16);
-        return (ushort)(ushort.MaxValue - sum);
     }
 }

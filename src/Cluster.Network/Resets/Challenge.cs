@@ -66,23 +66,12 @@ internal static class Challenge
         BinaryPrimitives.WriteUInt16BigEndian(segment[DestinationPort..], (ushort)connection.Survivor.Port);
         segment[HeaderWords] = (TcpHeaderBytes / 4) << 4;
         segment[Flags] = SynAndAck;
-        ushort checksum = ChecksumOf([.. addresses, 0, Tcp, 0, TcpHeaderBytes, .. segment]);
+        ushort checksum = InternetChecksum.Of([.. addresses, 0, Tcp, 0, TcpHeaderBytes, .. segment]);
         BinaryPrimitives.WriteUInt16BigEndian(segment[Checksum..], checksum);
 
         // The kernel fills in the length, id and checksum of an IPv4 header.
         return connection.Peer.AddressFamily == AddressFamily.InterNetwork
             ? [0x45, 0, 0, 0, 0, 0, 0, 0, HopLimit, Tcp, 0, 0, .. addresses, .. segment]
             : [0x60, 0, 0, 0, 0, TcpHeaderBytes, Tcp, HopLimit, .. addresses, .. segment];
-    }
-
-    /// <summary>RFC 1071.</summary>
-    private static ushort ChecksumOf(ReadOnlySpan<byte> bytes)
-    {
-        int sum = 0;
-        for (int offset = 0; offset < bytes.Length; offset += sizeof(ushort))
-            sum += BinaryPrimitives.ReadUInt16BigEndian(bytes[offset..]);
-        while (sum > ushort.MaxValue)
-            sum = (sum & ushort.MaxValue) + (sum >> 16);
-        return (ushort)~sum;
     }
 }

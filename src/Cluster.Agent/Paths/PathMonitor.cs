@@ -116,7 +116,7 @@ public sealed class PathMonitor(ulong token, PathSender send)
     public (NetworkTable Table, ValueList<ServiceId> CutOff) Decide() => EndpointFilter.Apply(_table, ReachOf);
 
     /// <summary>
-    /// Whether a route leads only to tasks that their nodes report as failed. If that lasts, the table may be out of date.
+    /// Whether a route forwards only to tasks that their nodes report as failed. If that lasts, the table may be out of date.
     /// </summary>
     /// <param name="decided">The result of <see cref="Decide"/>.</param>
     public bool RoutesToFailedTasks(NetworkTable decided)
@@ -127,8 +127,8 @@ public sealed class PathMonitor(ulong token, PathSender send)
             .Any(task => ReachOf(task) == TaskReach.Failed);
     }
 
-    /// <summary>Reports do not list standalone containers, each of which is its own service.</summary>
-    private static bool IsReported(TaskEndpoint task) => task.Id.Value != task.ServiceId.Value;
+    /// <summary>Reports do not list standalone containers.</summary>
+    private static bool IsReported(TaskEndpoint task) => !task.IsStandalone;
 
     private uint OffsetOf(PathKey key) =>
         unchecked((uint)((((ulong)key.Peer.Value ^ token) * 0x9e3779b97f4a7c15) >> 32));

@@ -69,6 +69,9 @@ public sealed record TaskEndpoint
 
     public required ServiceId ServiceId { get; init; }
 
+    /// <summary>Whether this is a standalone container, which counts as a service of its own.</summary>
+    public bool IsStandalone => Id.Value == ServiceId.Value;
+
     public int Slot { get; init; }
 
     public required NodeId NodeId { get; init; }

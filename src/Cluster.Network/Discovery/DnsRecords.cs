@@ -131,7 +131,7 @@ internal sealed class DnsRecords
     private static string NameOf(TaskEndpoint task, ServiceEndpoint service) => task switch
     {
         { Slot: > 0 } => $"{service.Name}.{task.Slot.ToString(CultureInfo.InvariantCulture)}.{task.Id}",
-        _ when task.Id.Value == service.Id.Value => service.Name,
+        { IsStandalone: true } => service.Name,
         _ => $"{service.Name}.{task.NodeId}.{task.Id}",
     };
 

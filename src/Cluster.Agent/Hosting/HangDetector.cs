@@ -14,7 +14,7 @@ public sealed class HangDetector(TimeProvider time)
     /// <summary>Longer, because the process also sleeps while clusterd is slow to ask or to read the answer.</summary>
     private static readonly TimeSpan AsleepLimit = TimeSpan.FromSeconds(5);
 
-    /// <summary>The limit for a process that computes, or waits for a processor or a disk.</summary>
+    /// <summary>The limit for a process that computes, or waits for a CPU or a disk.</summary>
     private static readonly TimeSpan BusyLimit = TimeSpan.FromMinutes(1);
 
     internal Func<int, ProcessActivity> ReadActivity { get; init; } = ProcessActivity.Read;

@@ -4,8 +4,8 @@ namespace Cluster.Agent.Hosting;
 
 /// <summary>What the threads of a process are doing at one moment, according to proc_pid_stat(5).</summary>
 /// <param name="IsStopped">Whether a signal such as SIGSTOP has stopped the process.</param>
-/// <param name="IsAsleep">Whether no thread runs, or waits for a processor, a disk or a debugger.</param>
-/// <param name="CpuTicks">The processor time that its threads have used.</param>
+/// <param name="IsAsleep">Whether no thread runs, or waits for a CPU, a disk or a debugger.</param>
+/// <param name="CpuTicks">The CPU time that its threads have used.</param>
 public readonly record struct ProcessActivity(bool IsStopped, bool IsAsleep, long CpuTicks)
 {
     // Positions among the fields that follow the command's name.

@@ -2,7 +2,7 @@ using Cluster.Agent.Networking;
 
 namespace Cluster.Agent.Paths;
 
-/// <summary>What a node knows of its way to a task, from best to worst.</summary>
+/// <summary>What a node knows of its path to a task, from best to worst.</summary>
 internal enum TaskReach
 {
     Good,
@@ -48,7 +48,7 @@ internal static class EndpointFilter
             .Where(static task => task.TakesConnections || task.IsOnlyRouted);
         foreach (IGrouping<ServiceId, TaskEndpoint> service in offered.GroupBy(static task => task.ServiceId))
         {
-            // A task that only routes lead to is no substitute for the others.
+            // A task that only routes forward to is no substitute for the others.
             bool hasConnections = service.Any(static task => task.TakesConnections);
             TaskReach worst = WorstToUse([
                 .. service.Where(task => task.TakesConnections == hasConnections).Select(reachOf),

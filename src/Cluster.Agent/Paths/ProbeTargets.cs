@@ -7,7 +7,7 @@ namespace Cluster.Agent.Paths;
 internal static class ProbeTargets
 {
     /// <summary>Nodes that are probed even without a task. They show whether a fault is at this end or the other.</summary>
-    private const int Witnesses = 15;
+    private const int ExtraPeers = 15;
 
     /// <summary>Returns each path with the tasks behind it that may get connections.</summary>
     public static OrderedDictionary<PathKey, List<TaskId>> In(NetworkTable table)
@@ -36,14 +36,14 @@ internal static class ProbeTargets
         // Without the ingress network, a node that runs no task has no tunnel.
         if (table.Networks.Any(static network => network.IsIngress))
         {
-            foreach (NetworkAddress witness in NextNodes(table).Take(Witnesses))
-                targets.TryAdd(new PathKey(witness, IsEncrypted: false), []);
+            foreach (NetworkAddress peer in NextNodes(table).Take(ExtraPeers))
+                targets.TryAdd(new PathKey(peer, IsEncrypted: false), []);
         }
 
         return targets;
     }
 
-    /// <summary>The nodes form a ring, so that each is the witness of equally many.</summary>
+    /// <summary>The nodes form a ring, so that each is probed by equally many.</summary>
     private static IEnumerable<NetworkAddress> NextNodes(NetworkTable table)
     {
         IEnumerable<NetworkAddress> all = table.Nodes.Select(static node => node.Address);

@@ -8,6 +8,6 @@ public sealed record NodePaths(ValueList<PeerPath> Peers, ValueList<ServiceId> C
     /// <summary>The paths of a node that probes nothing.</summary>
     public static readonly NodePaths None = new([], []);
 
-    /// <summary>Whether a route leads only to tasks that their nodes report as failed or gone.</summary>
+    /// <summary>Whether a route forwards only to tasks that their nodes report as failed or gone.</summary>
     public bool RoutesToFailedTasks { get; init; }
 }

@@ -11,7 +11,7 @@ public sealed record PeerPath(NodeId Peer, NetworkAddress Address, PathState Sta
     /// <summary>Whether this is the separate path of encrypted networks. A peer can have both.</summary>
     public bool IsOfEncryptedNetworks { get; init; }
 
-    /// <summary>Whether the path has lately failed and recovered several times.</summary>
+    /// <summary>Whether the path has recently failed and recovered several times.</summary>
     public bool IsFlapping { get; init; }
 
     /// <summary>The share of recent probes that were not answered.</summary>

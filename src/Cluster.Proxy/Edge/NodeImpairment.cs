@@ -19,7 +19,7 @@ internal sealed record NodeImpairment(V1.ProxyPaths Paths, bool HasDaemon, IRead
     private const int Half = 50;
 
     /// <summary>By how many percentage points a peer's paths must be better.</summary>
-    private const int LeastDifference = 30;
+    private const int MinDifference = 30;
 
     /// <summary>A service is impaired if one of this many tasks fails.</summary>
     private const int FailingOneIn = 4;
@@ -82,7 +82,7 @@ internal sealed record NodeImpairment(V1.ProxyPaths Paths, bool HasDaemon, IRead
             return $"{cause}, and the node still uses tasks that were replaced";
         }
 
-        return IsIsolated && Paths.BrokenPercent - peer.BrokenPercent >= LeastDifference
+        return IsIsolated && Paths.BrokenPercent - peer.BrokenPercent >= MinDifference
             ? "the node cannot reach the tasks of most other nodes"
             : null;
     }

@@ -14,7 +14,7 @@ internal sealed class OutlierDetector(TaskPool pool, TimeProvider time)
     private const int ConsecutiveFailures = 5;
 
     /// <summary>A task that has served a visitor within this time needs no test request.</summary>
-    private static readonly TimeSpan LeastSilence = TimeSpan.FromMilliseconds(400);
+    private static readonly TimeSpan MinSilence = TimeSpan.FromMilliseconds(400);
 
     private static readonly TimeSpan ComparisonPause = TimeSpan.FromSeconds(2);
 
@@ -59,7 +59,7 @@ internal sealed class OutlierDetector(TaskPool pool, TimeProvider time)
         lock (_lock)
         {
             TaskHistory history = task.History;
-            bool isSilent = Now - history.ServedAt >= LeastSilence;
+            bool isSilent = Now - history.ServedAt >= MinSilence;
             bool isDue = history.Comparison.IsCompleted && Now - history.ComparedAt >= ComparisonPause;
             if (isSilent && isDue && MayEject(task))
             {

@@ -9,7 +9,7 @@ namespace Cluster.Proxy.Outliers;
 internal sealed class ResponseWatch : IDisposable
 {
     /// <summary>With the comparison, a request moves after about 1.5 s, for which most clients still wait.</summary>
-    private static readonly TimeSpan LeastPatience = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan MinPatience = TimeSpan.FromMilliseconds(500);
 
     private readonly Backend _task;
     private readonly LiveRoute _route;
@@ -29,7 +29,7 @@ internal sealed class ResponseWatch : IDisposable
         _timer = time.CreateTimer(
             static watch => ((ResponseWatch)watch!).OnLate(),
             this,
-            usual > LeastPatience ? usual : LeastPatience,
+            usual > MinPatience ? usual : MinPatience,
             Timeout.InfiniteTimeSpan
         );
     }

@@ -3,7 +3,7 @@ using Cluster.Proxy.Routing;
 namespace Cluster.Proxy.Outliers;
 
 /// <summary>
-/// How one task has responded lately, and whether it is ejected. Only its pool's <see cref="OutlierDetector"/> changes
+/// How one task has responded recently, and whether it is ejected. Only its pool's <see cref="OutlierDetector"/> changes
 /// it. Times are measured from the creation of that detector.
 /// </summary>
 internal sealed class TaskHistory

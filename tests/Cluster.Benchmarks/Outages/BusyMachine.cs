@@ -8,7 +8,7 @@ namespace Cluster.Benchmarks.Outages;
 /// <summary>The row without a fault: an overloaded machine and restarting daemons must eject nothing.</summary>
 internal static class BusyMachine
 {
-    private const int LeastLoad = 20;
+    private const int MinLoad = 20;
     private const int BusyProcesses = 28;
     private const int SecondsBetweenRestarts = 30;
     private const string Ejection = "avoids the tasks of node";
@@ -27,7 +27,7 @@ internal static class BusyMachine
         List<Process> load = [.. Enumerable.Range(0, BusyProcesses).Select(_ => Process.Start("setsid", spin))];
         try
         {
-            await lab.UntilAsync("the machine is busy", static () => Task.FromResult(LoadAverage > LeastLoad));
+            await lab.UntilAsync("the machine is busy", static () => Task.FromResult(LoadAverage > MinLoad));
             List<double> loads = await RestartDaemonsAsync(lab);
             int ejections = await CountEjectionsAsync(lab) - earlierEjections;
             lab.Remark = Invariant(

@@ -191,9 +191,7 @@ public sealed class ControlLoops
                 ReconcileResult decision = loop.Loop.Reconcile(transaction, loop.Queue, context);
                 roundWake = ReconcileResult.Earlier(roundWake, decision.NextWake);
                 reports.AddRange(decision.Reports);
-
-                // Otherwise the scheduler could start a replacement beside a task that is about to be taken back, on the same volume.
-                if (loop.Loop is StandInLoop && decision.MoreWork) break;
+                if (decision.EndsRound) break;
             }
 
             _nextWake = roundWake;

@@ -202,6 +202,9 @@ public readonly record struct ReconcileResult(bool MoreWork, ClusterTime? NextWa
 {
     internal static readonly ReconcileResult Done = new(false, null, []);
 
+    /// <summary>Whether the later loops must wait until this one has finished its work.</summary>
+    internal bool EndsRound { get; init; }
+
     internal static ClusterTime? Earlier(ClusterTime? a, ClusterTime? b) => a is null ? b : b is null || a <= b ? a : b;
 }
 

@@ -68,6 +68,9 @@ internal sealed class StandInLoop : IControlLoop
         return ReconcileResult.Done with
         {
             MoreWork = !queue.IsEmpty,
+
+            // Otherwise the scheduler could start a replacement on the volume of a task that is about to be taken back.
+            EndsRound = !queue.IsEmpty,
         };
     }
 
@@ -106,7 +109,7 @@ internal sealed class StandInLoop : IControlLoop
             return false;
         }
 
-        return StandInRules.WritesToVolume(view, standIn)
+        return StandInRules.WritesData(view, standIn)
             ? !replacements.Any(static task => task is { DesiredState: TaskState.Running, NodeId.IsNone: false })
             : !replacements.Any(task => task.IsReady && IsUp(view, task));
     }

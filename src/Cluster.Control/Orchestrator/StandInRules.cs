@@ -44,10 +44,10 @@ internal static class StandInRules
         && mounts.Any(static mount => mount.Type == MountType.Cluster);
 
     /// <summary>Such a task never serves beside its replacement, which has other data or shares it.</summary>
-    public static bool WritesToVolume(StoreView view, TaskRecord task) =>
+    public static bool WritesData(StoreView view, TaskRecord task) =>
         view.GetTemplate(task.Template)!
             .Container.Mounts.Any(static mount =>
-                mount is { Type: MountType.Volume, Source.Length: > 0, ReadOnly: false }
+                mount is { Type: MountType.Volume or MountType.Bind, Source.Length: > 0, ReadOnly: false }
             );
 
     /// <summary>Whether one of the task's volumes can go to another node, or has gone there.</summary>

@@ -69,6 +69,29 @@ public sealed class SilentNodeTests
         AssertEndpoint(false, absence);
     }
 
+    [Theory]
+    [InlineData(true, EndpointAbsence.ServesIfReachable)]
+    [InlineData(false, EndpointAbsence.Replaced)]
+    public void Serves_beside_its_starting_replacement_only_if_its_bind_mount_is_read_only(
+        bool isReadOnly,
+        EndpointAbsence absence
+    )
+    {
+        Mount mount = new()
+        {
+            Type = MountType.Bind,
+            Source = "/srv/data",
+            Target = "/data",
+            ReadOnly = isReadOnly,
+        };
+        Start(spec => spec with { Container = spec.Container with { Mounts = [mount] } });
+        _scene.AddNode("w2");
+        Become(NodeState.Down);
+        _scene.Report(Current, TaskState.Starting);
+        _scene.Settle();
+        AssertEndpoint(false, absence);
+    }
+
     [Fact]
     public void Is_updated_after_it_was_taken_back()
     {

@@ -13,6 +13,9 @@ namespace Cluster.Agent.State;
 public sealed record AgentState(ulong Incarnation, ulong Version, ImmutableArray<PackedItem> Items, ImmutableArray<StoredStatus> Statuses)
 {
     public static readonly AgentState Empty = new(0, 0, [], []);
+
+    /// <summary>The last stored promise for each volume among the items that has one, sorted by id.</summary>
+    public ImmutableArray<AgentStateChange.PutPromise> Promises { get; init; } = [];
 }
 
 /// <param name="IsCleared">The container and its network were removed after the task had ended; at most its logs are left.</param>
@@ -52,7 +55,7 @@ public abstract record AgentStateChange
         public override bool MayWait => MayBeStale(Item.Key);
     }
 
-    /// <summary>Removes an item. A task's status is removed with it.</summary>
+    /// <summary>Removes an item. A task's status or a volume's promise is removed with it.</summary>
     public sealed record RemoveItem(AssignmentKey Key) : AgentStateChange
     {
         public override bool MayWait => MayBeStale(Key);
@@ -60,4 +63,7 @@ public abstract record AgentStateChange
 
     /// <summary>Sets the status of an existing task.</summary>
     public sealed record PutStatus(TaskId TaskId, TaskStatus Status, bool IsCleared) : AgentStateChange;
+
+    /// <summary>Records that the primary of an existing volume could write until then, by its own clock.</summary>
+    public sealed record PutPromise(VolumeId VolumeId, ClusterTime PromisedAt) : AgentStateChange;
 }

@@ -8,6 +8,7 @@ public sealed class AgentStateBuilder
 {
     private readonly SortedDictionary<AssignmentKey, PackedItem> _items = [];
     private readonly SortedDictionary<TaskId, StoredStatus> _statuses = [];
+    private readonly SortedDictionary<VolumeId, AgentStateChange.PutPromise> _promises = [];
     private ulong _version;
 
     public AgentStateBuilder()
@@ -19,6 +20,7 @@ public sealed class AgentStateBuilder
         (Incarnation, _version) = (state.Incarnation, state.Version);
         foreach (PackedItem item in state.Items) _items.Add(item.Key, item);
         foreach (StoredStatus status in state.Statuses) _statuses.Add(status.TaskId, status);
+        foreach (AgentStateChange.PutPromise promise in state.Promises) Apply(promise);
     }
 
     public ulong Incarnation { get; private set; }
@@ -44,6 +46,10 @@ public sealed class AgentStateBuilder
             case AgentStateChange.RemoveItem { Key: var key }:
                 _items.Remove(key);
                 if (key.Kind == AssignmentKind.Task) _statuses.Remove(new TaskId(key.Id));
+                if (key.Kind == AssignmentKind.Volume) _promises.Remove(new VolumeId(key.Id));
+                break;
+            case AgentStateChange.PutPromise promise when _items.ContainsKey(new(AssignmentKind.Volume, promise.VolumeId.Value)):
+                _promises[promise.VolumeId] = promise;
                 break;
             case AgentStateChange.PutStatus put when _statuses.ContainsKey(put.TaskId):
                 _statuses[put.TaskId] = new StoredStatus(put.TaskId, put.Status, put.IsCleared);
@@ -51,5 +57,5 @@ public sealed class AgentStateBuilder
         }
     }
 
-    public AgentState Build() => new(Incarnation, _version, [.. _items.Values], [.. _statuses.Values]);
+    public AgentState Build() => new(Incarnation, _version, [.. _items.Values], [.. _statuses.Values]) { Promises = [.. _promises.Values] };
 }

@@ -194,6 +194,7 @@ public sealed class AgentStateFile : IDisposable
         foreach (PackedItem item in state.Items) StateFileFormat.WriteChange(content, new AgentStateChange.PutItem(item));
         foreach (StoredStatus status in state.Statuses)
             StateFileFormat.WriteChange(content, new AgentStateChange.PutStatus(status.TaskId, status.Status, status.IsCleared));
+        foreach (AgentStateChange.PutPromise promise in state.Promises) StateFileFormat.WriteChange(content, promise);
         return content;
     }
 

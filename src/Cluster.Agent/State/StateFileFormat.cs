@@ -61,6 +61,12 @@ internal static class StateFileFormat
             case AgentStateChange.PutStatus put:
                 StateRecord.Write(to, StateRecordKind.Status, StatusPayload(put));
                 break;
+            case AgentStateChange.PutPromise put:
+                Span<byte> promise = stackalloc byte[IdBytes + 8];
+                BinaryPrimitives.WriteUInt128LittleEndian(promise, put.VolumeId.Value);
+                BinaryPrimitives.WriteInt64LittleEndian(promise[IdBytes..], put.PromisedAt.Ticks);
+                StateRecord.Write(to, StateRecordKind.Promise, promise);
+                break;
         }
     }
 
@@ -81,6 +87,9 @@ internal static class StateFileFormat
                 TaskId taskId = new(BinaryPrimitives.ReadUInt128LittleEndian(payload));
                 TaskStatus status = Api.V1.TaskStatus.Parser.ParseFrom(payload[(IdBytes + 1)..]).ToModel();
                 return new AgentStateChange.PutStatus(taskId, status, payload[IdBytes] != 0);
+            case StateRecordKind.Promise:
+                VolumeId volumeId = new(BinaryPrimitives.ReadUInt128LittleEndian(payload));
+                return new AgentStateChange.PutPromise(volumeId, new(BinaryPrimitives.ReadInt64LittleEndian(payload[IdBytes..])));
             default:
                 throw new InvalidDataException($"record kind {(byte)kind} is not known");
         }

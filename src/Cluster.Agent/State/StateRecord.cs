@@ -18,6 +18,9 @@ internal enum StateRecordKind : byte
     FormerRemoval = 6,
     Item = 7,
     Removal = 8,
+
+    /// <summary>Written only from feature level 4 on, because nodes make no promises before.</summary>
+    Promise = 9,
 }
 
 /// <summary>

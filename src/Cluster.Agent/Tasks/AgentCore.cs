@@ -37,6 +37,7 @@ public sealed class AgentCore
         _machine = new TaskController(options, _secrets, _store, _step) { Volumes = _volumes, Restarter = new(_store, _secrets, _volumes) };
         _assignments = new AssignmentStore(state);
         AssignVolumes();
+        _volumes.RestorePromises(state);
         _adopter = new TaskAdopter(_store, _machine, state);
         _networks = new NetworkReconciler(_store, _machine, _step);
         foreach (StoredStatus stored in state.Statuses)

@@ -1,5 +1,6 @@
 using Cluster.Agent.Runtime;
 using Cluster.Agent.Session;
+using Cluster.Agent.State;
 using Cluster.Agent.Tasks;
 using Cluster.Agent.Volumes.Promises;
 using Cluster.Model.Volumes;
@@ -111,7 +112,15 @@ internal sealed class VolumeController(AgentCoreOptions options, TaskStore tasks
     public void Received(byte[] datagram, ClusterTime now)
     {
         if (PromiseMessage.Read(datagram) is not { } message || !_volumes.TryGetValue(message.Volume, out VolumeStateMachine? volume)) return;
-        if (volume.Promises.Receive(message, datagram, now) is { } promise) step.Do(new AgentEffect.SendDatagram(promise));
+        if (volume.Promises.Receive(message, datagram, now) is not { } promise) return;
+        if (volume.Promises.TakeTimeToStore() is { } time) step.Persist(new AgentStateChange.PutPromise(message.Volume, time));
+        step.Do(new AgentEffect.SendDatagram(promise));
+    }
+
+    public void RestorePromises(AgentState state)
+    {
+        foreach (AgentStateChange.PutPromise promise in state.Promises)
+            _volumes.GetValueOrDefault(promise.VolumeId)?.Promises.Restore(promise.PromisedAt);
     }
 
     /// <summary>Returns whether the session must be given up, because a report has had no answer for too long.</summary>

@@ -15,6 +15,6 @@ public sealed record PromiseStatus
     /// <summary>On a holder: it has made no promise for at least this long.</summary>
     public TimeSpan QuietFor { get; init; }
 
-    /// <summary>On a holder: the time of its last promise, by the primary's clock. None after a restart.</summary>
+    /// <summary>On a holder: the time of its last promise, by the primary's clock.</summary>
     public ClusterTime PromisedAt { get; init; }
 }

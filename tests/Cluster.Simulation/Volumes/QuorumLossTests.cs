@@ -108,14 +108,22 @@ public sealed class QuorumLossTests
         Assert.True(Volume.Loss!.Until - Volume.Loss.From > TimeSpan.FromMinutes(1) || restarts);
     }
 
-    [Fact]
-    public void The_writes_of_a_long_outage_are_not_given_up_without_a_command()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_writes_of_a_long_outage_are_not_given_up_without_a_command(bool restartsReplica)
     {
         Start(seed: 1);
         StopManagers(TimeSpan.FromMinutes(15));
         _cluster.RunFor(TimeSpan.FromMinutes(14));
 
         _primary.LosePower();
+        if (restartsReplica)
+        {
+            _holder.Kill(losesState: false);
+            _holder.Start();
+        }
+
         _cluster.RunFor(TimeSpan.FromMinutes(4));
 
         Assert.Null(Writer);

@@ -43,6 +43,24 @@ public sealed class AgentStateFileTests : IDisposable
         CheckLoads(written);
     }
 
+    [Fact]
+    public void Keeps_a_promise_for_as_long_as_its_volume()
+    {
+        AssignmentKey volume = new(AssignmentKind.Volume, 7);
+        AgentStateChange.PutPromise promise = new(new(7), new ClusterTime(5));
+        Reopen(new AgentStateChange.PutItem(new PackedItem(volume, 2, Google.Protobuf.ByteString.Empty)), promise);
+        Assert.Equal(promise, Assert.Single(Reopen().Promises));
+        Assert.Equal(promise, Assert.Single(Reopen(new AgentStateChange.RemoveItem(volume)).Promises));
+        Assert.Empty(Reopen().Promises);
+
+        AgentState Reopen(params AgentStateChange[] changes)
+        {
+            using AgentStateFile file = AgentStateFile.Open(Path, Identity);
+            file.Append(changes);
+            return file.Loaded;
+        }
+    }
+
     [Theory]
     [InlineData(AssignmentKind.Routes)]
     [InlineData(AssignmentKind.Service)]

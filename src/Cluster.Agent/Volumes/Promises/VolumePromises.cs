@@ -4,8 +4,8 @@ namespace Cluster.Agent.Volumes.Promises;
 
 /// <summary>
 /// Keeps the lease of one volume alive while no leader responds. As the primary, it asks the holders for promises not
-/// to take over. As a holder, it makes them, and tells the leader how old the last one is. Deterministic. Nothing is
-/// stored: a restarted agent has no keys, and counts its start as a promise.
+/// to take over. As a holder, it makes them, and tells the leader how old the last one is. Deterministic. A
+/// restarted agent has no keys, and counts its start as a promise.
 /// </summary>
 internal sealed class VolumePromises(VolumeStateMachine volume)
 {
@@ -18,6 +18,9 @@ internal sealed class VolumePromises(VolumeStateMachine volume)
     /// <summary>The agent's clock jumps forward with the wall clock, which must not end a promise.</summary>
     private static readonly TimeSpan LongestClockStep = 2 * VolumeLease.Period;
 
+    /// <summary>After a restart, a failover may underestimate the lost writes by this much.</summary>
+    private static readonly TimeSpan StoreInterval = TimeSpan.FromSeconds(10);
+
     /// <summary>The rounds that could still extend the lease.</summary>
     private readonly List<OpenRound> _rounds = [];
 
@@ -26,6 +29,7 @@ internal sealed class VolumePromises(VolumeStateMachine volume)
     private ClusterTime _advisedAt;
     private ClusterTime _reconnectEndsAt;
     private ClusterTime _promisedAt;
+    private ClusterTime _storedPromise;
     private bool _hasPromisedWithoutLeader;
     private TimeSpan _quietFor;
 
@@ -109,6 +113,20 @@ internal sealed class VolumePromises(VolumeStateMachine volume)
         PromiseMessage promise = message with { Kind = PromiseMessageKind.Promise };
         return new(_primary!, promise.Sign(_primary!));
     }
+
+    /// <summary>Returns the time of the last promise if it is due to be stored.</summary>
+    public ClusterTime? TakeTimeToStore()
+    {
+        if (_promisedAt - _storedPromise < StoreInterval)
+        {
+            return null;
+        }
+
+        _storedPromise = _promisedAt;
+        return _promisedAt;
+    }
+
+    public void Restore(ClusterTime promisedAt) => _promisedAt = promisedAt;
 
     /// <summary>A promise also counts for earlier rounds, so that a lost datagram costs little.</summary>
     private void TakePromise(PromiseMessage promise, byte[] datagram)

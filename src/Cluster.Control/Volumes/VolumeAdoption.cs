@@ -165,8 +165,15 @@ public static class VolumeAdoption
                 return $"{former.Name} may still be writing to its volume: try again in {wait}";
             }
 
-            bool mayBeExtended = volume.Record is { IsLeased: true } record && WitnessRules.MayBeExtended(record);
-            return mayBeExtended ? WitnessRules.Explain(former.Name) : null;
+            if (volume.Record is not { IsLeased: true } record || !WitnessRules.MayBeExtended(record))
+            {
+                return null;
+            }
+
+            passes = WitnessRules.IsAnswerExpected(view, record);
+            return passes
+                ? $"a replica has yet to confirm that {former.Name} has stopped writing: try again in a minute"
+                : WitnessRules.Explain(former.Name);
         }
 
         TaskRecord? user = VolumeGroup.Of(view, volume.NodeId, volume.Name).Tasks.Find(static task => task.IsLive());

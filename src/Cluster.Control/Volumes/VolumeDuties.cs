@@ -39,7 +39,7 @@ internal static class VolumeDuties
         if (volume is { Phase: VolumePhase.Arriving, Move: { } move } && move.Target == node)
             return duty with { Duty = VolumeDuty.Arrive, Source = move.Source, Snapshot = move.Snapshot!.Stamp,
                 KeepAs = replaced, Identity = volume.Identity, NextGeneration = NextGenerationOf(volume) };
-        if (volume.Phase == VolumePhase.Asking || volume.Move is { IsFailover: true } || IsSuspended(volume))
+        if (WitnessRules.AreAsked(volume) || volume.Move is { IsFailover: true } || IsSuspended(volume))
             return duty with { Duty = VolumeDuty.Answer };
         return holder.IsLeaving
             ? duty with { Duty = VolumeDuty.Drop }

@@ -148,7 +148,7 @@ public sealed class VolumeSupervisor(ClusterTime? ledSince = null)
         VolumeHolder holder = volume.FindHolder(node)!;
         holder = holder with { Error = ErrorOf(holder.Error, status) };
         bool isAnswer = status is { Duty: VolumeDuty.Answer, IsDone: true } || status.Error.Length > 0;
-        if (volume.Phase == VolumePhase.Asking && isAnswer && WitnessRules.HavePromisesEnded(transaction, volume, status.Promises))
+        if (WitnessRules.AreAsked(volume) && isAnswer && WitnessRules.HavePromisesEnded(transaction, volume, status.Promises))
         {
             if (holder.Answered != volume.Epoch) volume = NotePromise(transaction, volume, status.Promises?.PromisedAt ?? default);
             holder = holder with { Copy = status.Copy, Answered = volume.Epoch };

@@ -25,7 +25,7 @@ internal static class WitnessRules
         return volume with
         {
             HasWitnesses = true,
-            Holders = [.. volume.Holders.Select(holder => holder with { IsWitness = IsWitness(holder) })],
+            Holders = [.. volume.Holders.Select(holder => holder with { IsWitness = IsWitness(holder), Answered = 0 })],
         };
 
         bool IsWitness(VolumeHolder holder)
@@ -75,6 +75,19 @@ internal static class WitnessRules
     /// <summary>Whether promises may keep the primary writing although the leader's lease has ended.</summary>
     public static bool MayBeExtended(VolumeRecord volume) =>
         volume.HasWitnesses && !volume.Holders.Any(holder => holder.IsWitness && holder.Answered == volume.Epoch);
+
+    /// <summary>Whether the replicas must end their promises and say so, also if no task waits for a failover.</summary>
+    public static bool AreAsked(VolumeRecord volume) =>
+        volume
+            is { Phase: VolumePhase.Asking }
+                or { Phase: VolumePhase.Settled, HasWitnesses: true, LostAt.IsNone: false };
+
+    /// <summary>Whether <see cref="MayBeExtended"/> will end without a command while the primary stays down.</summary>
+    public static bool IsAnswerExpected(StoreView view, VolumeRecord volume) =>
+        volume.IsGuarded
+        && volume.Holders.Any(replica =>
+            replica.IsWitness && view.GetNode(replica.NodeId) is { Status.State: not NodeState.Down }
+        );
 
     /// <summary>Whether the volume's tasks stop if the nodes are as in this state, and no leader responds.</summary>
     public static bool IsFencedWithoutQuorum(StoreView view, VolumeRecord volume)

@@ -232,6 +232,40 @@ public sealed class FailoverRulesTests
     }
 
     [Fact]
+    public void Other_data_is_adopted_for_a_stopped_service_when_a_replica_has_ended_its_promises()
+    {
+        _promises = new() { QuietFor = TimeSpan.FromHours(1) };
+        Start();
+        _scene.Scale(_scene.State.Services.Single().Id, 0);
+        Run(5);
+        NodeId c = AddNode("c");
+        HeldVolume other = VolumeScene.Live(VolumeScene.Other);
+        _scene.SetNode(c, node =>
+            node with
+            {
+                Description = node.Description with { IdentifiesVolumes = true, HeldVolumes = [other] },
+            }
+        );
+
+        // The answer to an earlier loss of the primary does not count.
+        _scene.SetState(_a, NodeState.Down);
+        Run(50);
+        _scene.SetState(_a, NodeState.Ready);
+        Run(5);
+        _promises = new() { QuietFor = 41 * Second };
+        _scene.SetState(_a, NodeState.Down);
+        Run(50);
+        ClusterError error = _scene.Refuses(tx => VolumeAdoption.Adopt(tx, "data", c, ""));
+        Assert.Contains("a replica has yet to confirm", error.Message, StringComparison.Ordinal);
+
+        _promises = new() { QuietFor = 42 * Second };
+        Run(1);
+        Assert.Equal(_a, Volume.NodeId);
+        _scene.Do(tx => VolumeAdoption.Adopt(tx, "data", c, ""));
+        Assert.Equal(c, Volume.NodeId);
+    }
+
+    [Fact]
     public void Nodes_get_no_peers_while_a_manager_may_be_of_a_released_version()
     {
         _promises = new();

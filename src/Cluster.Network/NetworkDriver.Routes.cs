@@ -14,6 +14,9 @@ public sealed partial class NetworkDriver
     /// <summary>Gets the routes, after the rules that lead to their tasks are in place.</summary>
     public IRouteProxy? Proxy { get; set; }
 
+    /// <summary>The port on which the proxies of all nodes answer health checks, or 0. Thread-safe.</summary>
+    public int HealthPort => _table.Routes.Select(static own => own.Proxy?.Settings.HealthPort ?? 0).DefaultIfEmpty().Max();
+
     /// <summary>Creates a TCP socket in the task's network namespace.</summary>
     /// <exception cref="IOException">The task has no namespace.</exception>
     public Task<Socket> OpenSocketAsync(TaskId taskId) =>

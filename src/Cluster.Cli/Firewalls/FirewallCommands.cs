@@ -93,9 +93,12 @@ internal sealed class FirewallAllowCommand : FirewallCommand
             dataPathPort ?? (node.DataPathPort > 0 ? node.DataPathPort : ClusterPorts.Tunnel),
             sources,
             HasRoutes: !flags.GetValue(_noRoutes)
-        );
+        )
+        {
+            HealthPort = node.HealthPort,
+        };
         string result =
-            $"allows {opening.ManagerPort}/tcp and {opening.DataPathPort}-{opening.LastWireGuardPort}/udp for nodes, "
+            $"allows {string.Join(',', opening.TcpPorts)}/tcp and {opening.DataPathPort}-{opening.LastWireGuardPort}/udp for nodes, "
             + (opening.HasRoutes ? "80/tcp and 443/tcp for routes, " : "")
             + "published ports and the traffic of containers";
         await ChangeAsync(flags, daemon, firewall => firewall.PlanAllowAsync(opening, ct), result, ct);

@@ -14,6 +14,12 @@ internal sealed record FirewallOpening(int ManagerPort, int DataPathPort, IReadO
     /// <inheritdoc cref="NodesName"/>
     public const string RoutesName = "cluster-routes";
 
+    /// <summary>The port on which nodes compare their health, or 0.</summary>
+    public int HealthPort { get; init; }
+
+    /// <summary>The TCP ports between nodes.</summary>
+    public IReadOnlyList<int> TcpPorts => HealthPort > 0 ? [ManagerPort, HealthPort] : [ManagerPort];
+
     public int LastWireGuardPort => DataPathPort + NodeDevices.EncryptedPorts;
 
     /// <summary>Returns an IPv4 or IPv6 address or subnet in the form in which the firewalls list it.</summary>

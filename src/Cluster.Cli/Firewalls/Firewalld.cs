@@ -103,11 +103,13 @@ internal sealed class Firewalld : IHostFirewall
             {Header}
             <service>
               <short>Cluster: traffic between nodes</short>
-              <port protocol="tcp" port="{opening.ManagerPort}"/>
+              {string.Join("\n  ", opening.TcpPorts.Select(TcpPortElement))}
               <port protocol="udp" port="{opening.DataPathPort}-{opening.LastWireGuardPort}"/>
             </service>
 
             """;
+
+    private static string TcpPortElement(int port) => $"""<port protocol="tcp" port="{port}"/>""";
 
     private static string RoutesService() =>
         $"""

@@ -89,7 +89,7 @@ internal sealed partial class Ufw : IHostFirewall
             [{NodesName}]
             title=Cluster: traffic between nodes
             description=Management, overlay networks (VXLAN) and WireGuard
-            ports={opening.ManagerPort}/tcp|{opening.DataPathPort}:{opening.LastWireGuardPort}/udp
+            ports={string.Join(',', opening.TcpPorts)}/tcp|{opening.DataPathPort}:{opening.LastWireGuardPort}/udp
 
             [{RoutesName}]
             title=Cluster: HTTP routes

@@ -167,6 +167,8 @@ internal sealed class RunningAgent : IAgentRole
 
     public Model.Encryption.NodeEncryption Encryption => _network.Encryption;
 
+    public int HealthPort => _network.HealthPort;
+
     public Task PingAsync(CancellationToken ct) => _host.PingAsync(ct);
 
     public Task WriteMetricsAsync(MetricsText text, CancellationToken ct) => _host.WriteMetricsAsync(text, ct);

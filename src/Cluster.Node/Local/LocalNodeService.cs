@@ -22,6 +22,7 @@ internal sealed class LocalNodeService(NodeLifecycle lifecycle, NodeOptions opti
         NodeStatusSnapshot snapshot = new(lifecycle.Status, lifecycle.Agent?.ConnectedManager, lifecycle.Agent?.ConnectionError);
         GetNodeStatusResponse response = snapshot.ToResponse(options.Version);
         response.Encryption = lifecycle.Agent?.Encryption.ToProto() ?? new();
+        response.HealthPort = lifecycle.Agent?.HealthPort ?? 0;
         return Task.FromResult(response);
     }
 

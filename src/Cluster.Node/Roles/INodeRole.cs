@@ -45,6 +45,9 @@ public interface IAgentRole : INodeRole
     /// <summary>The state of traffic encryption on this node.</summary>
     Model.Encryption.NodeEncryption Encryption => new();
 
+    /// <summary>The cluster's health port, or 0.</summary>
+    int HealthPort => 0;
+
     /// <summary>Whether this node is leaving, and a volume has yet to move away from it.</summary>
     bool IsMovingVolumes => false;
 

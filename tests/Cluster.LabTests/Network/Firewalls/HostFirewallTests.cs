@@ -13,6 +13,7 @@ public sealed class HostFirewallTests : IAsyncLifetime
 {
     private const int Closed = 22;
     private const int Translated = 9999;
+    private const int HealthPort = 8181;
     private const string Remedy = "run 'sudo cluster firewall allow' on this node";
 
     private TestCluster _cluster = null!;
@@ -29,7 +30,7 @@ public sealed class HostFirewallTests : IAsyncLifetime
         _web = _cluster.AddService("web", 50, isPublished: true);
         _local = await _cluster.StartTaskAsync(_web, Node, 11);
         _remote = await _cluster.StartTaskAsync(_web, _cluster.Nodes[1], 12);
-        foreach (int port in (int[])[Closed, RouteSpec.HttpPort, Translated])
+        foreach (int port in (int[])[Closed, RouteSpec.HttpPort, Translated, HealthPort])
             await Node.ServeAsync(Node.Thread.Namespace, SocketType.Stream, port, "host");
         await _cluster.Nodes[2].ServeAsync(_cluster.Nodes[2].Thread.Namespace, SocketType.Stream, Closed, "outside");
     }
@@ -56,6 +57,7 @@ public sealed class HostFirewallTests : IAsyncLifetime
         );
         Assert.StartsWith("host ", await AskAsync(Node.Address, Translated), StringComparison.Ordinal);
 
+        await AssertOpensHealthPortAsync(host);
         await AssertRestrictsAsync(host);
         await host.RunAsync("cluster firewall revoke");
         Assert.Equal(before, await host.RunAsync("ufw show added; cat /etc/ufw/after.rules"));
@@ -75,6 +77,7 @@ public sealed class HostFirewallTests : IAsyncLifetime
         await host.RunAsync("firewall-cmd --reload");
         await AssertOpenAsync();
 
+        await AssertOpensHealthPortAsync(host);
         await AssertRestrictsAsync(host);
         await host.RunAsync("cluster firewall revoke");
         await host.RunAsync("! grep -r cluster --include='*.xml' /etc/firewalld");
@@ -221,4 +224,11 @@ public sealed class HostFirewallTests : IAsyncLifetime
 
     private Task<bool> IsClosedAsync(int port) =>
         Sockets.IsClosedAsync(_cluster.Client.Thread.Namespace, SocketType.Stream, Node.Address, port);
+
+    private async Task AssertOpensHealthPortAsync(FirewallHost host)
+    {
+        Assert.True(await IsClosedAsync(HealthPort));
+        await host.RunAsync($"start_node {HealthPort} && cluster firewall allow");
+        Assert.StartsWith("host ", await AskAsync(Node.Address, HealthPort), StringComparison.Ordinal);
+    }
 }

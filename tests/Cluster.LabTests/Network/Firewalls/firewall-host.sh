@@ -44,6 +44,18 @@ TEXT
     done
 }
 
+# start_node HEALTH_PORT: a real daemon for the command to ask. It has its own network, so it changes no rule here.
+start_node() {
+    export CLUSTER_SOCKET=/run/cluster/clusterd.sock
+    unshare --net sh -c 'ip link set lo up; exec clusterd --state-dir /run/state' >/var/log/clusterd 2>&1 &
+    until [[ -S $CLUSTER_SOCKET ]]; do
+        kill -0 $! || { cat /var/log/clusterd; return 1; }
+        sleep 0.2
+    done
+    cluster node init --advertise-addr 127.0.0.1 && cluster route config --health-port "$1" || return
+    until nsenter --target $! --net bash -c ": </dev/tcp/127.0.0.1/$1" 2>/dev/null; do sleep 0.2; done
+}
+
 set +e
 while read -r line; do
     eval "$line" </dev/null 2>&1

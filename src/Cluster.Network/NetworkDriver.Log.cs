@@ -19,6 +19,9 @@ public sealed partial class NetworkDriver
     [LoggerMessage(LogLevel.Warning, "another program removed firewall rules of containers, such as table '{Table}': clusterd restores them")]
     private partial void LogRulesGone(string table);
 
+    [LoggerMessage(LogLevel.Warning, "another program removed or disabled {Part}, which containers need: clusterd restores the network")]
+    private partial void LogDamage(string part);
+
     [LoggerMessage(LogLevel.Warning, "this node cannot serve published ports: {Reason}")]
     private partial void LogNoMesh(string reason);
 

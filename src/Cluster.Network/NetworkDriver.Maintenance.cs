@@ -15,7 +15,7 @@ public sealed partial class NetworkDriver
 {
     private static readonly TimeSpan MaintenancePeriod = TimeSpan.FromSeconds(10);
 
-    /// <summary>Changed rules are checked this often. No published port works without them.</summary>
+    /// <summary>Changed rules and devices are checked this often. No published port works without them.</summary>
     private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(1);
 
     /// <summary>The latest network request of each attached task.</summary>
@@ -36,7 +36,7 @@ public sealed partial class NetworkDriver
     }
 
     /// <summary>
-    /// Runs until cancelled. Restores rules and forwarding that another program removed, and removes the rules of veth
+    /// Runs until cancelled. Restores rules, devices and forwarding that another program removed, and removes the rules of veth
     /// pairs that are gone. Detects when local programs start or stop listening on published ports, when bridged traffic
     /// starts to pass through netfilter, and when another firewall interferes. Also maintains the keys of encrypted networks.
     /// </summary>
@@ -53,11 +53,11 @@ public sealed partial class NetworkDriver
                     due = Task.Delay(MaintenancePeriod, time, ct);
                     await MaintainAsync(ct);
                 }
-                else if (await RulesChangeBeforeAsync(due))
+                else if (await KernelChangesBeforeAsync(due))
                 {
                     await Task.Delay(LookPeriod, time, ct);
                     using (NetfilterSocket rules = new()) _lookedAtVersion = rules.Version;
-                    await RestoreRulesAsync(ct);
+                    await RepairAsync(ct);
                 }
             }
             catch (Exception e) when (!ct.IsCancellationRequested) // the edge: what managers told of one node must end no other
@@ -72,7 +72,7 @@ public sealed partial class NetworkDriver
     {
         await Steps.DoAllAsync(
             [
-                () => RestoreRulesLockedAsync(ct), () => _naming.RestoreAsync(ct), Steps.Of(FollowBridgeFilter), Steps.Of(CatchUpWithMesh),
+                () => RepairLockedAsync(ct), () => _naming.RestoreAsync(ct), Steps.Of(FollowBridgeFilter), Steps.Of(CatchUpWithMesh),
                 Steps.Of(ApplyListeners), Steps.Of(RestoreForwarding), Steps.Of(FollowDocker),
                 Steps.Of(_bridge.RemoveRulesWithoutEndpoint), () => MaintainEncryptionAsync(ct), Steps.Of(WatchFirewalls),
                 Steps.Of(WatchOverlaps), () => ApplyFastPathAsync(checks: true),
@@ -89,31 +89,41 @@ public sealed partial class NetworkDriver
         return true;
     }, ct);
 
-    /// <summary>Whether any program has changed the rules since the last look, or does so before the task completes.</summary>
-    private async Task<bool> RulesChangeBeforeAsync(Task due)
+    /// <summary>Whether any program has changed the rules since the last look, or changes them or the routing before the task completes.</summary>
+    private async Task<bool> KernelChangesBeforeAsync(Task due)
     {
-        using RuleChanges changes = new();
+        using KernelChanges ruleChanges = KernelChanges.OfRules();
+        using KernelChanges routingChanges = KernelChanges.OfRouting();
         using NetfilterSocket rules = new();
-        return rules.Version != _lookedAtVersion || await Task.WhenAny(changes.Next, due) != due;
+        return rules.Version != _lookedAtVersion || await Task.WhenAny(ruleChanges.Next, routingChanges.Next, due) != due;
     }
 
-    private Task RestoreRulesAsync(CancellationToken ct) => LockedAsync("restore firewall rules", async () =>
+    private Task RepairAsync(CancellationToken ct) => LockedAsync("restore firewall rules and devices", async () =>
     {
-        await Steps.DoAllAsync([() => RestoreRulesLockedAsync(ct), Steps.Of(FollowDocker)], ct);
+        await Steps.DoAllAsync([() => RepairLockedAsync(ct), Steps.Of(RestoreForwarding), Steps.Of(FollowDocker)], ct);
         return true;
     }, ct);
 
-    /// <summary>Reloading a firewall may flush all rules, as Debian's does.</summary>
-    private async Task RestoreRulesLockedAsync(CancellationToken ct)
+    /// <summary>
+    /// Reloading a firewall may flush all rules, as Debian's does, and restarting a network manager may reset devices and routes.
+    /// Path probes see neither, because they have a device of their own.
+    /// </summary>
+    private async Task RepairLockedAsync(CancellationToken ct)
+    {
+        if (FindMissingRules() is { } table) LogRulesGone(table);
+        else if ((_bridge.FindDamage(_attached.Keys) ?? _mesh.FindDamage()) is { } part) LogDamage(part);
+        else return;
+        RestoreForwarding();
+        _bridge.Restore();
+        await RestoreLockedAsync([.. _attached.Values], ct);
+    }
+
+    private string? FindMissingRules()
     {
         string[] own = [
             .. _bridge.RulesOf(_attached.Keys, _internal.Count > 0), .. _mesh.Tables, .. _listeners.Tables, .. _tunnels.Tables,
             .. _encryption.Tables, .. _traffic.Tables];
-        if (own.Length == 0 || own.Except(_bridge.Rules).FirstOrDefault() is not { } missing) return;
-        LogRulesGone(missing);
-        RestoreForwarding();
-        _bridge.Restore();
-        await RestoreLockedAsync([.. _attached.Values], ct);
+        return own.Length == 0 ? null : own.Except(_bridge.Rules).FirstOrDefault();
     }
 
     /// <summary>A hardened machine switches forwarding off whenever its settings are loaded again.</summary>

@@ -15,11 +15,11 @@ internal static partial class Interop
         return result >= 0 ? new SafeFileHandle(result, ownsHandle: true) : throw Failure("open a netlink socket");
     }
 
-    public static void JoinNetlinkGroup(SafeFileHandle file, int group)
+    public static void JoinNetlinkGroups(SafeFileHandle file, IEnumerable<int> groups)
     {
         Span<byte> address = stackalloc byte[12]; // struct sockaddr_nl: family, padding, port, groups
         MemoryMarshal.Write(address, (ushort)AddressFamilyNetlink);
-        MemoryMarshal.Write(address[8..], 1u << (group - 1));
+        MemoryMarshal.Write(address[8..], groups.Aggregate(0u, static (mask, group) => mask | (1u << (group - 1))));
         if (bind(file, address, address.Length) < 0) throw Failure("listen to netlink");
     }
 

@@ -13,6 +13,7 @@ internal sealed class MeshInstaller(string bridge, MeshBypass bypass, RouteSocke
     private readonly AppliedRules _rules = new();
     private readonly ChainUpdates _updates = new();
     private ILoadBalancer? _balancer;
+    private RoutingMesh? _applied;
 
     /// <summary>The mesh's tables in the kernel.</summary>
     public IEnumerable<string> Tables => _rules.Tables;
@@ -20,6 +21,7 @@ internal sealed class MeshInstaller(string bridge, MeshBypass bypass, RouteSocke
     /// <param name="subnet">The bridge's subnet.</param>
     public void Apply(RoutingMesh state, Underlay underlay, IPNetwork subnet)
     {
+        _applied = null;
         if (MeshTunnel.Ensure(state, underlay, bridge, routes)) _rules.Forget();
         _balancer ??= chooseBalancer();
         _balancer.Open(state.Ports);
@@ -35,7 +37,11 @@ internal sealed class MeshInstaller(string bridge, MeshBypass bypass, RouteSocke
             ForgetStuckFlows([.. state.Ports, .. ipv6?.Ports ?? [], .. state.LoopbackPorts, .. ipv6?.LoopbackPorts ?? []]);
         });
         MeshTunnel.KeepOnly(state, routes);
+        _applied = state;
     }
+
+    /// <summary>Names a part of the tunnel that another program has broken, or returns null.</summary>
+    public string? FindDamage() => _applied is null ? null : MeshTunnel.FindDamage(_applied, routes);
 
     /// <summary>
     /// Removes the mesh, and succeeds if there is none. The device is removed last, so that an interrupted removal can
@@ -43,6 +49,7 @@ internal sealed class MeshInstaller(string bridge, MeshBypass bypass, RouteSocke
     /// </summary>
     public void Remove()
     {
+        _applied = null;
         if (routes.FindLink(MeshRuleset.Tunnel) is null) return;
         _rules.Forget();
         _balancer ??= chooseBalancer();
@@ -75,5 +82,9 @@ internal sealed class MeshInstaller(string bridge, MeshBypass bypass, RouteSocke
     }
 
     /// <summary>Forces the rules to be rewritten, because another program may have changed them.</summary>
-    public void Forget() => _rules.Forget();
+    public void Forget()
+    {
+        _rules.Forget();
+        _applied = null;
+    }
 }

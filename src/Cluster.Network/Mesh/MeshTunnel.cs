@@ -62,6 +62,17 @@ internal static class MeshTunnel
         return isNew;
     }
 
+    /// <summary>Names a part that is missing since <see cref="Ensure"/>, or returns null.</summary>
+    public static string? FindDamage(RoutingMesh state, RouteSocket routes)
+    {
+        if (routes.FindLink(MeshRuleset.Tunnel) is not { IsUp: true } device) return $"the device {MeshRuleset.Tunnel}";
+        if (state.OpenPorts.Count > 0 && !routes.HasRuleFor(ReplyTable)) return $"the routing rule {RulePriority}";
+
+        // The kernel also deletes these when the device goes down for a moment, or loses its address.
+        bool lacksRoute = !routes.HasRouteIn(ReplyTable) || TasksOf(state).Except(routes.Destinations(device)).Any();
+        return lacksRoute ? $"the routes of {MeshRuleset.Tunnel}" : null;
+    }
+
     /// <summary>
     /// Removes the flows and routes to all other tasks. Call it after removing the rules that lead to them, or a client
     /// connecting to a task that has just died would get "no route" and give up instead of retrying.

@@ -9,9 +9,13 @@ internal sealed record Link(int Index, string Name, string Alias, int Master, in
     public const string Bridge = "bridge";
 
     private const int FixedBytes = 16;
+    private const int UpFlag = 1; // IFF_UP
 
     /// <summary>In hexadecimal.</summary>
     public string HardwareAddress { get; init; } = "";
+
+    /// <summary>Whether it is switched on, with or without a carrier.</summary>
+    public bool IsUp { get; init; }
 
     public static Link Parse(ReadOnlySpan<byte> payload)
     {
@@ -26,6 +30,7 @@ internal sealed record Link(int Index, string Name, string Alias, int Master, in
             Text(NetlinkReader.Attribute(NetlinkReader.Attribute(payload, FixedBytes, NetlinkAttribute.LinkInfo), 0, NetlinkAttribute.InfoKind)))
         {
             HardwareAddress = Convert.ToHexString(NetlinkReader.Attribute(payload, FixedBytes, NetlinkAttribute.LinkAddress)),
+            IsUp = (BinaryPrimitives.ReadInt32LittleEndian(payload[8..]) & UpFlag) != 0,
         };
     }
 

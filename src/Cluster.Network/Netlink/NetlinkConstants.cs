@@ -43,6 +43,7 @@ internal enum NetlinkType : ushort
     GetNeighbour = 30,
     NewRule = 32,
     DeleteRule = 33,
+    GetRule = 34,
     NewQueue = 36,
     NewFilter = 44,
     DeleteFilter = 45,

@@ -113,6 +113,9 @@ internal static class RouteMessages
     public static byte[] ListRoutes(uint sequence) =>
         new NetlinkWriter(NetlinkType.GetRoute, NetlinkFlags.Request | NetlinkFlags.Dump, sequence).RouteHeader(Ipv4, 0).Build();
 
+    public static bool IsInTable(ReadOnlySpan<byte> payload, int table) =>
+        NetlinkReader.Attribute(payload, RouteBytes, NetlinkAttribute.RouteTable).SequenceEqual(BitConverter.GetBytes(table));
+
     /// <summary>Whether a listed route is a default route of the main table through this device.</summary>
     public static bool IsDefault(ReadOnlySpan<byte> payload, int index) => payload is [_, 0, _, _, MainTable, ..]
         && NetlinkReader.Attribute(payload, RouteBytes, NetlinkAttribute.RouteOutput).SequenceEqual(BitConverter.GetBytes(index));

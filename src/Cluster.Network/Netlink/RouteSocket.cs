@@ -86,6 +86,10 @@ internal sealed class RouteSocket() : NetlinkSocket(NetlinkProtocol.Route)
     public void DeleteRule(RoutingRule rule) =>
         Change($"delete the routing rule {rule.Priority}", RuleMessages.Delete(NextSequence(), rule), NetlinkException.NoSuchFile);
 
+    /// <summary>Whether an IPv4 routing rule leads to this table.</summary>
+    public bool HasRuleFor(int table) => Ask("list routing rules", RuleMessages.List(NextSequence(), NetlinkFamily.Ipv4), NetlinkType.NewRule)
+        .Exists(rule => RuleMessages.LeadsTo(rule.Span, table));
+
     /// <summary>Lets a BPF program see the packets that arrive on the device. It replaces the previous one without a gap.</summary>
     public void SetFilter(Link link, SafeFileHandle program, string name)
     {
@@ -173,6 +177,10 @@ internal sealed class RouteSocket() : NetlinkSocket(NetlinkProtocol.Route)
 
     public bool HasDefaultRoute(Link link) => Ask("list routes", RouteMessages.ListRoutes(NextSequence()), NetlinkType.NewRoute)
         .Exists(route => RouteMessages.IsDefault(route.Span, link.Index));
+
+    /// <summary>Whether this IPv4 routing table has a route.</summary>
+    public bool HasRouteIn(int table) => Ask("list routes", RouteMessages.ListRoutes(NextSequence()), NetlinkType.NewRoute)
+        .Exists(route => RouteMessages.IsInTable(route.Span, table));
 
     /// <summary>Returns the destinations of the IPv4 routes, except the default route.</summary>
     /// <param name="by">Limits the result to this device's routes in the main table. Null means all devices and

@@ -9,6 +9,7 @@ internal sealed record RoutingRule(byte Family, int Priority, string Input, uint
 /// <summary>Builds requests for routing rules. Pure.</summary>
 internal static class RuleMessages
 {
+    private const int HeaderBytes = 12;
     private const NetlinkFlags Change = NetlinkFlags.Request | NetlinkFlags.Acknowledge;
 
     /// <summary>RTPROT_KERNEL. systemd-networkd removes rules with any other protocol whenever it starts.</summary>
@@ -21,6 +22,13 @@ internal static class RuleMessages
     /// <summary>Deletes the rule, whichever program created it.</summary>
     public static byte[] Delete(uint sequence, RoutingRule rule) =>
         Write(new NetlinkWriter(NetlinkType.DeleteRule, Change, sequence), rule).Build();
+
+    public static byte[] List(uint sequence, byte family) =>
+        new NetlinkWriter(NetlinkType.GetRule, NetlinkFlags.Request | NetlinkFlags.Dump, sequence).RuleHeader(family).Build();
+
+    /// <summary>Whether a listed rule leads to this routing table.</summary>
+    public static bool LeadsTo(ReadOnlySpan<byte> payload, int table) =>
+        NetlinkReader.Attribute(payload, HeaderBytes, NetlinkAttribute.RuleTable).SequenceEqual(BitConverter.GetBytes(table));
 
     private static NetlinkWriter Write(NetlinkWriter writer, RoutingRule rule) => writer
         .RuleHeader(rule.Family)

@@ -39,20 +39,12 @@ internal sealed class BreakableLab(Lab lab, CancellationToken ct)
     /// <param name="arguments">Its arguments.</param>
     /// <param name="expected">The findings.</param>
     /// <param name="text">A part of their problems and fixes.</param>
-    /// <param name="before">Runs before each attempt.</param>
-    public Task ExpectAsync(
-        string host,
-        string[] arguments,
-        string[] expected,
-        string text,
-        Func<Task>? before = null
-    ) =>
+    public Task ExpectAsync(string host, string[] arguments, string[] expected, string text) =>
         Eventually.HoldsAsync(
             $"doctor finds [{string.Join(", ", expected)}] with '{text}'",
             Eventually.Patience,
             async token =>
             {
-                await (before?.Invoke() ?? Task.CompletedTask);
                 CommandResult result = await lab.ClusterAsync(
                     host,
                     ["doctor", "--format", "json", .. arguments],

@@ -106,9 +106,14 @@ public sealed class DoctorTests(ITestOutputHelper output)
         await hosts.ExpectAsync("m1", ["w1"], ["w1 failure firewall"], "fault");
         await hosts.RunAsync("w1", "remove_firewall");
 
-        // The daemon switches forwarding on again after a while.
-        Task SwitchOffAsync() => hosts.RunAsync("w1", "echo 0 >/proc/sys/net/ipv4/ip_forward");
-        await hosts.ExpectAsync("w1", [], ["w1 failure forwarding"], "net.ipv4.ip_forward=1", SwitchOffAsync);
+        // The daemon switches forwarding on again after a second.
+        Task reported = hosts.ExpectAsync("w1", [], ["w1 failure forwarding"], "net.ipv4.ip_forward=1");
+        while (!reported.IsCompleted)
+        {
+            await hosts.RunAsync("w1", "echo 0 >/proc/sys/net/ipv4/ip_forward; sleep 0.2");
+        }
+
+        await reported;
         await hosts.RunAsync("w1", "echo 1 >/proc/sys/net/ipv4/ip_forward");
 
         // The switch loses large packets silently. It leaves TCP alone, or the node's session would hang too.

@@ -10,12 +10,12 @@ public sealed class TablesCheckTests(QuorumLabFixture fixture, ITestOutputHelper
 {
     private const string Network = "looked-at", Service = "looked";
 
-    /// <summary>An entry less and one more, in the network's namespace and on the node.</summary>
+    /// <summary>Missing and surplus entries. The node itself would restore a route that is missing.</summary>
     private const string Damage = """
         inside="nsenter --net=$0"
         $inside bridge fdb delete "$($inside bridge fdb show dev tunnel | grep -m1 ' dst ' | cut -d' ' -f1)" dev tunnel self
         $inside ip neighbour replace 10.0.0.250 lladdr 02:42:0a:00:00:fa dev tunnel nud permanent
-        ip route delete "$(ip route show dev cluster-mesh proto static | head -n1 | cut -d' ' -f1)"
+        ip route add 10.255.255.250 via 169.254.77.1 dev cluster-mesh onlink proto static
         nft add element ip cluster_tunnels cl_nodes '{ 10.99.0.99 }'
         """;
 
@@ -34,8 +34,8 @@ public sealed class TablesCheckTests(QuorumLabFixture fixture, ITestOutputHelper
         Assert.Collection(
             await TablesCheck.CompareAsync(lab, ct),
             row => Assert.StartsWith($"{host} lacks networks/{id}: tunnel: 10.", row, StringComparison.Ordinal),
-            row => Assert.StartsWith($"{host} lacks node: route: 10.255.", row, StringComparison.Ordinal),
             row => Assert.Equal($"{host} should not have networks/{id}: neighbour: 10.0.0.250", row),
+            row => Assert.StartsWith($"{host} should not have node: route: 10.255.255.250", row, StringComparison.Ordinal),
             row => Assert.Equal($"{host} should not have node: rules ip cluster_tunnels nodes: 10.99.0.99", row));
         (await lab.ClusterAsync(host, ["network", "verify"], ct)).OrThrow();
         Assert.Empty(await TablesCheck.CompareAsync(lab, ct));

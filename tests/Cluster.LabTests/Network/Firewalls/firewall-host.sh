@@ -53,6 +53,7 @@ start_node() {
         sleep 0.2
     done
     cluster node init --advertise-addr 127.0.0.1 && cluster route config --health-port "$1" || return
+    cluster service create --detach --name site --replicas 0 --route site.test,tls=off site.invalid/none:1 || return
     until nsenter --target $! --net bash -c ": </dev/tcp/127.0.0.1/$1" 2>/dev/null; do sleep 0.2; done
 }
 

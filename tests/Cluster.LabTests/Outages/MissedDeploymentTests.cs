@@ -1,0 +1,45 @@
+using System.Net;
+using Cluster.LabTests.Labs;
+using Cluster.LabTests.Outages.Site;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Cluster.LabTests.Outages;
+
+[Collection(SmallLabCollection.Name)]
+public sealed class MissedDeploymentTests(SmallLabFixture fixture, ITestOutputHelper output)
+{
+    [Fact]
+    public Task A_node_without_its_daemon_fails_its_health_port_when_its_routes_lead_nowhere() =>
+        fixture.RunAsync(output, RunAsync);
+
+    private static async Task RunAsync(Lab lab, CancellationToken ct)
+    {
+        using SiteClient client = await SiteClient.StartAsync(lab.LanNamespace);
+        LabStack stack = new(lab, "missed", ct);
+        await stack.RunAsync($"route config --health-port {SiteClient.HealthPort}");
+        await stack.RunAsync(
+            $"service create --name missed --constraint node.hostname==w1 --route {SiteClient.Hostname},tls=off lab/web:1"
+        );
+        await ExpectAsync("w2", "serves, 200");
+
+        await lab.KillDaemonAsync("w2", ct);
+        await stack.RunAsync("service update --force --update-order start-first missed");
+        await ExpectAsync("w2", "fails, 503");
+        await ExpectAsync("m1", "serves, 200");
+
+        await lab.StartAsync("w2", ct);
+        await ExpectAsync("w2", "serves, 200");
+        await stack.RunAsync("service rm --wait missed");
+        await stack.RunAsync("route config --health-port off");
+
+        Task ExpectAsync(string host, string expected) =>
+            stack.BecomesAsync($"the route and the health port of {host}", expected, async () =>
+            {
+                IPAddress node = IPAddress.Parse(Lab.AddressOf(host));
+                (string route, _) = await client.GetAsync(node, SiteClient.RoutePort, "/", ct);
+                (string health, _) = await client.GetAsync(node, SiteClient.HealthPort, "/", ct);
+                return $"{(route == "200" ? "serves" : "fails")}, {health}";
+            });
+    }
+}

@@ -53,6 +53,10 @@ internal sealed class Situation
     public ProblemRecord? Known<TId>(string kind, TId subject)
         where TId : notnull => _known.Count == 0 ? null : _known.GetValueOrDefault(IdOf(kind, subject));
 
+    /// <summary>Returns the known problems of a kind, by the id of their subject.</summary>
+    public ILookup<string, ProblemRecord> KnownBySubject(string kind) =>
+        _known.Values.Where(problem => problem.Kind == kind).ToLookup(static problem => problem.Subject.Id);
+
     /// <summary>Whether the node is drained, or <c>upgrade</c> or <c>node reboot</c> is at work on it.</summary>
     public bool IsInMaintenance(NodeRecord node) =>
         node.Spec.Availability == NodeAvailability.Drain || node.Id.ToString() == FindRestartedNode();

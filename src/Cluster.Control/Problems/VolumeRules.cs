@@ -15,10 +15,20 @@ internal static class VolumeRules
 
     public static IEnumerable<Symptom?> Find(Situation situation)
     {
+        ILookup<string, ProblemRecord> losses = situation.KnownBySubject(ProblemKinds.WritesLost);
         foreach (VolumeRecord volume in situation.View.Volumes.Where(static one => one.Phase != VolumePhase.Removing))
         {
             yield return FindStaleReplica(situation, volume);
-            yield return FindLostWrites(situation, volume);
+            ProblemRecord[] knownLosses = [.. losses[volume.Id.ToString()]];
+            yield return FindLostWrites(situation, volume, knownLosses);
+
+            // The record has only the last failover.
+            foreach (ProblemRecord earlier in knownLosses.Where(known => known.Since < volume.Loss?.Until))
+            {
+                yield return situation.Now - earlier.Since < situation.Limits.EventDuration
+                    ? Symptom.Keep(earlier)
+                    : null;
+            }
         }
 
         // A second claim of the same service gives the same problem, and is dropped.
@@ -95,7 +105,7 @@ internal static class VolumeRules
     }
 
     /// <summary>It names no cause, because it outlasts the node's outage, and somebody must look at the data.</summary>
-    private static Symptom? FindLostWrites(Situation situation, VolumeRecord volume)
+    private static Symptom? FindLostWrites(Situation situation, VolumeRecord volume, ProblemRecord[] knownLosses)
     {
         if (volume.Loss is not { IsNothingLost: false } loss)
         {
@@ -104,14 +114,17 @@ internal static class VolumeRules
 
         // A failover may have waited for long, so the time counts from its end, while the record still tells that.
         ClusterTime failedOverAt = volume.Event is { Action: VolumeEvent.Failover } told ? told.At : loss.Until;
-        ProblemRecord? known = situation.Known(ProblemKinds.WritesLost, volume.Id);
+        ProblemRecord? known = Array.Find(knownLosses, problem => problem.Since >= loss.Until);
         ClusterTime countedFrom = known?.Since > failedOverAt ? known.Since : failedOverAt;
         if (situation.Now - countedFrom >= situation.Limits.EventDuration)
         {
             return null;
         }
 
-        return Describe(situation.View, ProblemKinds.WritesLost, volume)
+        // Each loss is a problem of its own, or a second one would send no alert.
+        Symptom symptom = Describe(situation.View, ProblemKinds.WritesLost, volume);
+        string newId = knownLosses.Length == 0 ? symptom.Problem.Id : $"{symptom.Problem.Id}/{loss.Until.Ticks}";
+        return new Symptom(symptom.Problem with { Id = known?.Id ?? newId })
             .Critical()
             .Says(
                 $"volume {volume.Name} has failed over and lost writes",

@@ -98,7 +98,8 @@ public static class VolumeTexts
         return string.Create(
             CultureInfo.InvariantCulture,
             $"data written on {loss.NodeName} after {loss.From.ToUtc():yyyy-MM-dd HH:mm:ss} UTC is missing "
-                + $"({Span(loss.Until - loss.From)} until its last contact); {kept}");
+                + $"({Span(loss.Until - loss.From)} until its last contact, "
+                + $"and up to {Span(default(LeaseTerms).KillAfter)} more if it kept running); {kept}");
     }
 
     /// <summary>Returns the names of the services that use a volume, sorted.</summary>

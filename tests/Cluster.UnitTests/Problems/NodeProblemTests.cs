@@ -410,6 +410,26 @@ public sealed class NodeProblemTests
     }
 
     [Fact]
+    public void Each_failover_that_loses_writes_alerts_and_is_listed_for_its_own_time()
+    {
+        _scene.SetLimits(new() { EventDuration = TimeSpan.FromMinutes(3) });
+        VolumeId id = AddVolume();
+        foreach (string snapshot in (string[])["lost-1", "lost-2"])
+        {
+            VolumeLoss loss = new(_scene.Nodes[1], "n2", Control.Now, Control.Now, snapshot);
+            ChangeVolume(id, volume => volume with { Loss = loss });
+            _scene.Run(Minute);
+            _scene.AssertAlerts("+writes-lost data");
+        }
+
+        _scene.Run(Minute + 30);
+        _scene.AssertAlerts("-writes-lost data");
+        Assert.Contains("lost-2", _scene.Single(ProblemKinds.WritesLost).Reason, StringComparison.Ordinal);
+        _scene.Run(Minute);
+        _scene.AssertAlerts("-writes-lost data");
+    }
+
+    [Fact]
     public void Missing_data_is_a_problem_of_its_service()
     {
         Control.AddService("db", 0);

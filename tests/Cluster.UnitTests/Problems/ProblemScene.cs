@@ -134,8 +134,10 @@ internal sealed class ProblemScene
         }
     }
 
-    private static IEnumerable<string> RootsOf(ProblemPass? pass) =>
-        (pass?.Problems ?? []).Where(static one => one.IsRoot).Select(static one => $"{one.Kind} {one.Subject.Name}");
+    private static IEnumerable<(string Id, string Name)> RootsOf(ProblemPass? pass) =>
+        (pass?.Problems ?? [])
+            .Where(static one => one.IsRoot)
+            .Select(static one => (one.Id, $"{one.Kind} {one.Subject.Name}"));
 
     private void RunAgents()
     {
@@ -202,8 +204,8 @@ internal sealed class ProblemScene
         ]);
         _seen = state;
         ProblemPass pass = _loop.Run(state, Control.Now, Control.Now);
-        _alerts.AddRange(RootsOf(Pass).Except(RootsOf(pass)).Select(static problem => $"-{problem}"));
-        _alerts.AddRange(RootsOf(pass).Except(RootsOf(Pass)).Select(static problem => $"+{problem}"));
+        _alerts.AddRange(RootsOf(Pass).Except(RootsOf(pass)).Select(static problem => $"-{problem.Name}"));
+        _alerts.AddRange(RootsOf(pass).Except(RootsOf(Pass)).Select(static problem => $"+{problem.Name}"));
         Pass = pass;
         if (pass.Writes is not { } writes)
         {

@@ -75,6 +75,7 @@ internal static class StatusText
         string label = problem.IsExpected ? "EXPECTED" : StatusReport.NameOf(problem.Severity).ToUpperInvariant();
         string duration = problem switch
         {
+            { IsExpected: true } when problem.ExpectedUntil <= now => " (a problem if the next check confirms it)",
             { IsExpected: true } => $" (a problem if it lasts {Span(problem.ExpectedUntil - now)} more)",
             { Since.IsNone: false } => $" (for {Span(now - problem.Since)})",
             _ => "",

@@ -64,6 +64,7 @@ internal static class TaskRuleset
             .. own.Select(service => $"{service.Address} : goto {ChainFor(service.Tasks.Count)}")]);
         NftText.Elements(text, "map", Tasks, $"{ip.AddressType} . mark : {ip.AddressType}", [
             .. own.SelectMany(service => service.Tasks.Select((task, number) => $"{service.Address} . {number} : {task}"))]);
+        ConnectRetries.Render(text, ip);
         foreach (int size in sizes) NftText.Chain(text, ChainFor(size), "", size == 0 ? Refuse : Choose(ip, size));
         NftText.Chain(text, "cl_connect", "type nat hook output priority -100; policy accept;", [.. names, toService]);
         // A packet in flight during a rule change may have matched neither the old rules nor the new ones.
@@ -77,9 +78,15 @@ internal static class TaskRuleset
     /// <summary>
     /// The choice is stored in the connection mark, the only computed value that rules can use in a lookup.
     /// </summary>
-    private static string[] Choose(IpVersion ip, int size) =>
-    [
-        string.Create(CultureInfo.InvariantCulture, $"ct mark set numgen random mod {size} dnat to {ip.Name} daddr . ct mark map @{Tasks}"),
-        "drop", // the task has gone a moment ago: who tries to connect sends it again
-    ];
+    private static string[] Choose(IpVersion ip, int size)
+    {
+        string choose = string.Create(CultureInfo.InvariantCulture, $"ct mark set numgen random mod {size}");
+        return
+        [
+            choose,
+            .. size > 1 ? ConnectRetries.RulesAfter(ip, choose) : [],
+            $"dnat to {ip.Name} daddr . ct mark map @{Tasks}",
+            "drop", // the task has gone a moment ago: who tries to connect sends it again
+        ];
+    }
 }

@@ -86,6 +86,7 @@ internal sealed class TaskServices : IDisposable
             Nftables.Apply(rules);
             _version = _kernel.Version;
             ConnectionTimeouts.Keep();
+            ConnectRetries.Enable();
         });
         ForgetStuckFlows(services);
     }

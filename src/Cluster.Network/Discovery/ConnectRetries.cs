@@ -1,0 +1,55 @@
+using System.Text;
+using Cluster.Network.Rules;
+
+namespace Cluster.Network.Discovery;
+
+/// <summary>
+/// Sends the retransmitted SYN of a connection to a virtual IP to another task. The kernel does this alone, so it works
+/// before the probes have a verdict, and while the daemon is down. Part of <see cref="TaskRuleset"/>, which keeps the
+/// index of the chosen task in the connection mark.
+/// </summary>
+internal static class ConnectRetries
+{
+    private const string SynTimeoutFile = "/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_syn_sent";
+
+    /// <summary>The tasks that have yet to accept a connection that was sent to them.</summary>
+    private const string Unanswered = "cl_unanswered";
+
+    /// <summary>A task that has just accepted one is not tracked, so a high rate of connections adds no elements.</summary>
+    private const string Answered = "cl_answered";
+
+    /// <summary>The last choice stands, so no task is excluded, and one that works again is soon found.</summary>
+    private const int MaxNewChoices = 3;
+
+    /// <summary>
+    /// Makes the calling thread's namespace forget an unanswered SYN just before TCP repeats it, after one second. The
+    /// kernel may lack the setting until NAT rules exist.
+    /// </summary>
+    public static void Enable() => File.WriteAllText(SynTimeoutFile, "1");
+
+    /// <summary>Renders the sets, and the chain that sees the answers after their source is the virtual IP again.</summary>
+    public static void Render(StringBuilder text, IpVersion ip)
+    {
+        string type = $"{ip.AddressType} . inet_service . mark; flags dynamic,timeout; size 4096";
+        NftText.Elements(text, "set", Unanswered, $"{type}; timeout 10s", []);
+        NftText.Elements(text, "set", Answered, $"{type}; timeout 200ms", []);
+
+        const string isAccepted = "tcp flags & (syn | ack) == (syn | ack) ct status dnat";
+        string task = $"{{ {ip.Name} saddr . tcp sport . ct mark }}";
+        string rule = $"{isAccepted} update @{Answered} {task} delete @{Unanswered} {task}";
+        NftText.Chain(text, "cl_answers", "type filter hook input priority 110; policy accept;", [rule]);
+    }
+
+    /// <summary>Returns the rules that follow the first choice of a task.</summary>
+    /// <param name="ip">The version of the table.</param>
+    /// <param name="choose">The statement that chooses a task.</param>
+    public static string[] RulesAfter(IpVersion ip, string choose)
+    {
+        string task = $"{ip.Name} daddr . tcp dport . ct mark";
+        return
+        [
+            .. Enumerable.Repeat($"{task} @{Unanswered} {choose}", MaxNewChoices),
+            $"{task} != @{Answered} add @{Unanswered} {{ {task} }}",
+        ];
+    }
+}

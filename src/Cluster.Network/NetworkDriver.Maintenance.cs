@@ -100,7 +100,7 @@ public sealed partial class NetworkDriver
 
     private Task RepairAsync(CancellationToken ct) => LockedAsync("restore firewall rules and devices", async () =>
     {
-        await Steps.DoAllAsync([() => RepairLockedAsync(ct), Steps.Of(RestoreForwarding), Steps.Of(FollowDocker)], ct);
+        await Steps.DoAllAsync([() => RepairLockedAsync(ct), Steps.Of(RestoreForwarding), Steps.Of(FollowDocker), Steps.Of(WatchFirewalls)], ct);
         return true;
     }, ct);
 
@@ -110,12 +110,16 @@ public sealed partial class NetworkDriver
     /// </summary>
     private async Task RepairLockedAsync(CancellationToken ct)
     {
-        if (FindMissingRules() is { } table) LogRulesGone(table);
-        else if ((_bridge.FindDamage(_attached.Keys) ?? _mesh.FindDamage()) is { } part) LogDamage(part);
+        TaskId[] unplugged = Array.FindAll(_bridge.FindUnplugged(_attached.Keys), task => File.Exists(_namespaces.PathOf(task.ToString())));
+        string? missingTable = FindMissingRules();
+        if (missingTable is not null) LogRulesGone(missingTable);
+        else if (unplugged.Length > 0) LogDamage($"the link of task {unplugged[0]} to {_options.BridgeName}");
+        else if (_mesh.FindDamage() is { } part) LogDamage(part);
         else return;
         RestoreForwarding();
         _bridge.Restore();
-        await RestoreLockedAsync([.. _attached.Values], ct);
+        IEnumerable<TaskId> affected = missingTable is null ? unplugged : _attached.Keys;
+        await RestoreLockedAsync([.. affected.Select(task => _attached[task])], ct);
     }
 
     private string? FindMissingRules()
@@ -140,7 +144,12 @@ public sealed partial class NetworkDriver
 
     private void WatchFirewalls()
     {
-        if (DevicesOfContainers() is { Length: > 0 } devices) _firewalls.Check(devices, NeededInput());
+        string[] devices = DevicesOfContainers();
+        if (devices.Length > 0) _firewalls.Check(devices, NeededInput());
+
+        // The fast path may take the packets before a firewall sees them.
+        bool needsForwarding = devices.Contains(MeshRuleset.Tunnel) && _table.Nodes.Count > 1 && _fastPath is null;
+        _paths.UseMeshObstacle(needsForwarding ? _firewalls.MeshObstacle?.Line : null);
     }
 
     private IReadOnlyList<FirewallObstacle> FindFirewalls() =>

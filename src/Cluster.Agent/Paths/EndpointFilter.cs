@@ -7,6 +7,9 @@ internal enum TaskReach
 {
     Good,
     Unknown,
+
+    /// <summary>The task's node has had no news from the managers for long, so the task may not find the services that it calls.</summary>
+    Outdated,
     Lossy,
 
     /// <summary>The path has failed, and works again.</summary>
@@ -77,7 +80,8 @@ internal static class EndpointFilter
             return task;
         return task with
         {
-            TakesConnections = reachOf(task) is TaskReach.Good or TaskReach.Lossy or TaskReach.Recovering,
+            TakesConnections =
+                reachOf(task) is TaskReach.Good or TaskReach.Outdated or TaskReach.Lossy or TaskReach.Recovering,
         };
     }
 
@@ -89,7 +93,7 @@ internal static class EndpointFilter
         };
 
     /// <summary>
-    /// Paths that work badly are given up only while half of the tasks remain. Overload causes loss too, and would
+    /// Tasks that may work badly are given up only while half of them remain. Overload causes loss too, and would
     /// follow the traffic to the last tasks.
     /// </summary>
     private static TaskReach WorstToUse(TaskReach[] tasks)

@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using Cluster.Agent.Networking;
 using Cluster.Model.Addresses;
 using Cluster.Model.Paths;
@@ -18,14 +19,23 @@ public sealed class PathMonitor(ulong token, PathSender send)
     /// <summary>So many paths in doubt get further probes in one tick.</summary>
     private const int MaxDoubts = 32;
 
+    /// <summary>How long a node may be down until its tasks are outdated. Its volumes fail over a little later.</summary>
+    private const int TicksUntilOutdated = 20 * TicksPerSecond;
+
     private readonly ReadyTaskReporter _own = new();
     private OrderedDictionary<PathKey, ProbedPath> _paths = [];
     private NetworkTable _table = NetworkTable.Empty;
     private PathMtus _mtus;
+    private IReadOnlyCollection<TaskId>? _ready;
+    private bool _isMeshBlocked;
+    private IReadOnlyDictionary<PathKey, PathState> _inherited = ReadOnlyDictionary<PathKey, PathState>.Empty;
 
     /// <summary>The number of the next tick.</summary>
     private long _now = 1;
     private bool _hasNews;
+
+    /// <summary>For each node that is down and may still serve, the tick after which its tasks are outdated.</summary>
+    private Dictionary<NodeId, long> _outdatedAfter = [];
 
     /// <summary>The verdict on each path.</summary>
     public ValueList<PeerPath> Peers =>
@@ -42,6 +52,9 @@ public sealed class PathMonitor(ulong token, PathSender send)
             },
         ];
 
+    /// <summary>Takes the broken paths of an earlier process. They stay avoided until probes show that they work.</summary>
+    public void Inherit(IReadOnlyDictionary<PathKey, PathState> broken) => _inherited = broken;
+
     /// <summary>Takes the managers' table.</summary>
     public void UseTable(NetworkTable table, PathMtus mtus)
     {
@@ -49,6 +62,14 @@ public sealed class PathMonitor(ulong token, PathSender send)
             _paths.Clear();
         _table = table;
         _mtus = mtus;
+        _outdatedAfter = table
+            .Tasks.Where(static task => task.Absence == EndpointAbsence.ServesIfReachable)
+            .Select(static task => task.NodeId)
+            .Distinct()
+            .ToDictionary(
+                static node => node,
+                node => _outdatedAfter.GetValueOrDefault(node, _now + TicksUntilOutdated)
+            );
         ILookup<NetworkAddress, NodeEndpoint> nodes = table.Nodes.ToLookup(static node => node.Address);
         OrderedDictionary<PathKey, ProbedPath> paths = [];
         foreach ((PathKey key, List<TaskId> tasks) in ProbeTargets.In(table))
@@ -59,18 +80,37 @@ public sealed class PathMonitor(ulong token, PathSender send)
             bool answers = there.Length > 0 && there.All(static node => node.AnswersProbes);
             answers &= !(key.IsEncrypted && isAmbiguous);
             if (!_paths.TryGetValue(key, out ProbedPath? path) || path.Answers != answers)
+            {
                 path = new ProbedPath(answers, new PathVerdict(_now), new PeerTasks());
+                if (answers && _inherited.TryGetValue(key, out PathState state))
+                    path.Verdict.Inherit(state);
+            }
+
             path.Nodes = there;
             path.Tasks.UseListed(tasks, _now);
             paths.Add(key, path);
         }
 
         _paths = paths;
+        _inherited = ReadOnlyDictionary<PathKey, PathState>.Empty;
+        if (_isMeshBlocked)
+            ReportOwnTasks();
     }
 
     /// <summary>Takes this node's ready tasks. The managers must not hear of a new one before this call.</summary>
     /// <returns>Whether <see cref="Decide"/> may have another result now.</returns>
-    public bool UseReadyTasks(IReadOnlyCollection<TaskId> tasks) => _own.Use(tasks);
+    public bool UseReadyTasks(IReadOnlyCollection<TaskId> tasks)
+    {
+        _ready = tasks;
+        return ReportOwnTasks();
+    }
+
+    /// <summary>While the mesh cannot reach this node's tasks, those behind published ports and routes count as not ready.</summary>
+    public void UseMeshState(bool isBlocked)
+    {
+        _isMeshBlocked = isBlocked;
+        ReportOwnTasks();
+    }
 
     public void Receive(PathKey from, PathMessage message)
     {
@@ -94,7 +134,7 @@ public sealed class PathMonitor(ulong token, PathSender send)
     {
         _own.Send(_mtus, send);
         ProbeSchedule schedule = ProbeSchedule.For(_table.Nodes.Count, _mtus.Physical);
-        bool hasNews = _hasNews;
+        bool hasNews = _hasNews || _outdatedAfter.ContainsValue(_now);
         int doubts = 0;
         foreach ((PathKey key, ProbedPath path) in _paths)
         {
@@ -130,6 +170,20 @@ public sealed class PathMonitor(ulong token, PathSender send)
     /// <summary>Reports do not list standalone containers.</summary>
     private static bool IsReported(TaskEndpoint task) => !task.IsStandalone;
 
+    private bool ReportOwnTasks()
+    {
+        if (_ready is null)
+            return false;
+        if (!_isMeshBlocked)
+            return _own.Use(_ready);
+
+        IEnumerable<TaskId> behindMesh =
+            from task in _table.Tasks
+            where task.Addresses.Any(static address => address.NetworkId == NetworkRecord.IngressId)
+            select task.Id;
+        return _own.Use([.. _ready.Except(behindMesh)]);
+    }
+
     private uint OffsetOf(PathKey key) =>
         unchecked((uint)((((ulong)key.Peer.Value ^ token) * 0x9e3779b97f4a7c15) >> 32));
 
@@ -154,7 +208,9 @@ public sealed class PathMonitor(ulong token, PathSender send)
         TaskReach? plain = ReachOf(task, new PathKey(task.NodeAddress, IsEncrypted: false));
         TaskReach? encrypted = ReachOf(task, new PathKey(task.NodeAddress, IsEncrypted: true));
         TaskReach? worse = encrypted > plain ? encrypted : plain;
-        return worse ?? encrypted ?? TaskReach.Unknown;
+        TaskReach reach = worse ?? encrypted ?? TaskReach.Unknown;
+        bool isOutdated = _now > _outdatedAfter.GetValueOrDefault(task.NodeId, long.MaxValue);
+        return isOutdated && reach == TaskReach.Good ? TaskReach.Outdated : reach;
     }
 
     private TaskReach? ReachOf(TaskEndpoint task, PathKey key)

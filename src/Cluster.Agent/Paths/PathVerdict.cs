@@ -39,6 +39,14 @@ internal sealed class PathVerdict(long began)
     /// <summary>Whether the path keeps failing and recovering. It only explains the verdict.</summary>
     public bool IsFlapping { get; private set; }
 
+    /// <summary>Begins as broken. Small probes alone do not disprove loss or a small MTU, so these get a longer hold.</summary>
+    public void Inherit(PathState broken)
+    {
+        State = broken;
+        _observed = broken;
+        _relapses = broken == PathState.Unreachable ? 0 : 1;
+    }
+
     /// <summary>Whether more probes would settle a doubt sooner.</summary>
     public bool IsInDoubt(long now)
     {
@@ -84,7 +92,7 @@ internal sealed class PathVerdict(long began)
         if (Small.IsSilent(now) && (Small.HasAnswered || now - began >= FirstAnswerGrace))
             return PathState.Unreachable;
         if (!Small.HasAnswered)
-            return PathState.Unknown;
+            return _observed;
 
         // While small probes are missing too, the size may not be the cause.
         if (Full.IsSilent(now))

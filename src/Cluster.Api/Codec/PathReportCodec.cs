@@ -6,11 +6,19 @@ namespace Cluster.Api.Codec;
 public static class PathReportCodec
 {
     public static V1.NodePathReport ToProto(this PathReport model) =>
-        new() { Paths = { model.Paths.Select(Encode) }, CutOff = model.IsCutOff };
+        new()
+        {
+            Paths = { model.Paths.Select(Encode) },
+            CutOff = model.IsCutOff,
+            MeshObstacle = model.MeshObstacle ?? "",
+        };
 
     /// <summary>Leaves out what it cannot read, so that one node cannot spoil the reports of the others.</summary>
     public static PathReport ToModel(this V1.NodePathReport proto) =>
-        new([.. proto.Paths.Take(PathReport.MaxPaths).Select(Decode).OfType<PeerPath>()], proto.CutOff);
+        new([.. proto.Paths.Take(PathReport.MaxPaths).Select(Decode).OfType<PeerPath>()], proto.CutOff)
+        {
+            MeshObstacle = proto.MeshObstacle.Length > 0 ? proto.MeshObstacle : null,
+        };
 
     private static V1.ReportedPath Encode(PeerPath path) =>
         new()

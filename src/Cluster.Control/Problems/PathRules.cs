@@ -28,12 +28,30 @@ internal static class PathRules
     /// <summary>The ledger takes the first symptom for each id, so those that only keep a problem come last.</summary>
     public static IEnumerable<Symptom?> Find(Situation situation) =>
         situation.View.Cluster is { FeatureLevel: >= FeatureLevels.Fourth }
-            ? [.. FindReported(situation), .. KeepUnreported(situation)]
+            ? [.. FindFirewalls(situation), .. FindReported(situation), .. KeepUnreported(situation)]
             : [];
 
     public static string DescribeMtu(int lostBytes) =>
         $"small packets arrive, but those of {lostBytes} bytes are lost; "
         + "raise the MTU of the path, or lower that of the nodes' network devices and restart clusterd";
+
+    private static IEnumerable<Symptom> FindFirewalls(Situation situation)
+    {
+        foreach (NodeRecord node in situation.View.Nodes.Where(PathSurvey.IsUp))
+        {
+            if (situation.Signals.Paths.ReportOf(node.Id)?.MeshObstacle is not { } obstacle)
+            {
+                continue;
+            }
+
+            string summary = $"a firewall on node {node.Name} blocks traffic to its tasks";
+            Symptom symptom = Symptom.Of(ProblemKinds.BrokenPath, node).Critical();
+            yield return symptom.Says(summary, obstacle, $"cluster doctor {node.Name}") with
+            {
+                Grace = ShortestGrace,
+            };
+        }
+    }
 
     private static IEnumerable<Symptom> FindReported(Situation situation)
     {

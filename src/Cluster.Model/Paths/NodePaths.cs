@@ -10,4 +10,7 @@ public sealed record NodePaths(ValueList<PeerPath> Peers, ValueList<ServiceId> C
 
     /// <summary>Whether a route forwards only to tasks that their nodes report as failed or gone.</summary>
     public bool RoutesToFailedTasks { get; init; }
+
+    /// <summary>Names the firewall that drops the mesh's traffic to the node's tasks, and the fix. Probes pass it.</summary>
+    public string? MeshObstacle { get; init; }
 }

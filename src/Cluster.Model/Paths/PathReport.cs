@@ -8,6 +8,9 @@ public sealed record PathReport(ValueList<PeerPath> Paths, bool IsCutOff)
     /// <summary>Limits the leader's memory, and keeps a report below 1 kB, so that it passes an MTU black hole.</summary>
     public const int MaxPaths = 24;
 
+    /// <inheritdoc cref="NodePaths.MeshObstacle"/>
+    public string? MeshObstacle { get; init; }
+
     public static PathReport Of(NodePaths all)
     {
         IEnumerable<PeerPath> worst = all
@@ -15,6 +18,9 @@ public sealed record PathReport(ValueList<PeerPath> Paths, bool IsCutOff)
             .OrderByDescending(static path => path.State)
             .ThenBy(static path => (path.IsOfEncryptedNetworks, path.Peer))
             .DistinctBy(static path => path.Peer);
-        return new PathReport([.. worst.Take(MaxPaths)], IsCutOff: !all.CutOffServices.IsEmpty);
+        return new PathReport([.. worst.Take(MaxPaths)], IsCutOff: !all.CutOffServices.IsEmpty)
+        {
+            MeshObstacle = all.MeshObstacle,
+        };
     }
 }

@@ -44,16 +44,12 @@ internal sealed class TaskBridge
         .. tasks.Where(Addresses().ContainsKey).Select(static task => EndpointRules.ChainOf(TaskDevice.NameOf(task))),
     ];
 
-    /// <summary>Names a device of these tasks that another program has broken, or returns null.</summary>
-    public string? FindDamage(IEnumerable<TaskId> tasks)
+    /// <summary>Returns those of the tasks whose veth pair, or the bridge itself, is gone, down or disconnected.</summary>
+    public TaskId[] FindUnplugged(IReadOnlyCollection<TaskId> tasks)
     {
-        // A veth pair that is gone is not damage: a container may delete its own end.
-        HashSet<string> names = [.. tasks.Select(TaskDevice.NameOf)];
-        Link[] devices = [.. _routes.Links().Where(link => names.Contains(link.Name))];
-        if (devices.Length == 0) return null;
-        if (_bridge.Find(_routes) is not { Link: { IsUp: true } bridge }) return $"the device {_options.BridgeName}";
-        Link? detached = Array.Find(devices, link => !link.IsUp || link.Master != bridge.Index);
-        return detached is null ? null : $"the device {detached.Name}";
+        if (tasks.Count == 0 || _bridge.Find(_routes) is not { Link: { IsUp: true } bridge }) return [.. tasks];
+        HashSet<string> plugged = [.. _routes.Links().Where(link => link.IsUp && link.Master == bridge.Index).Select(static link => link.Name)];
+        return [.. tasks.Where(task => !plugged.Contains(TaskDevice.NameOf(task)))];
     }
 
     /// <summary>Restores rules that another program removed. <see cref="Plug"/> restores the per-task rules.</summary>

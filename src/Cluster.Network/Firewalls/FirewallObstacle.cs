@@ -7,4 +7,7 @@ internal sealed record FirewallObstacle(string Problem, string Fix)
 {
     /// <summary>The form for the log, traces and <c>network verify</c>.</summary>
     public string Line => $"{Problem}: {Fix}";
+
+    /// <summary>Whether it drops what other nodes forward to this node's tasks, for published ports and routes.</summary>
+    public bool BlocksMesh { get; init; }
 }

@@ -14,6 +14,9 @@ internal sealed partial class FirewallWatch(ILogger logger)
     /// <summary>The version of the rules and the traffic at the last check.</summary>
     private (uint Version, ValueList<string> Traffic) _checked = (0, []);
 
+    /// <summary>What kept other nodes from this node's tasks at the last check, or null.</summary>
+    public FirewallObstacle? MeshObstacle => _logged.FirstOrDefault(static obstacle => obstacle.BlocksMesh);
+
     /// <param name="tables">The tables of nftables.</param>
     /// <param name="devices">The devices of containers. None removes the rules.</param>
     public void FollowDocker(IReadOnlyCollection<string> tables, IReadOnlyCollection<string> devices)

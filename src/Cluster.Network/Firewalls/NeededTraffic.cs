@@ -138,10 +138,15 @@ internal sealed record NeededTraffic(string Name, string Advice, IReadOnlyList<P
         string advice = hasCommand ? "run 'sudo cluster firewall allow' on this node" : Advice;
         return Probes
             .Where(probe => !MayBeRestricted || !table.AllowsPortForSome(probe))
-            .SelectMany(table.ChainsThatDrop)
-            .Distinct()
-            .Select(chain => new FirewallObstacle($"{table.Name}: chain {chain} drops {Name}", advice));
+            .SelectMany(table.ChainsThatDrop, static (probe, chain) => (Probe: probe, Chain: chain))
+            .GroupBy(static drop => drop.Chain, static drop => drop.Probe)
+            .Select(chain => new FirewallObstacle($"{table.Name}: chain {chain.Key} drops {Name}", advice)
+            {
+                BlocksMesh = chain.Any(IsFromMesh),
+            });
     }
+
+    private static bool IsFromMesh(Probe probe) => probe.InDevice == NodeDevices.Mesh && probe.Ip == IpVersion.V4;
 
     private static Probe ToPort(PortProtocol protocol, int port) =>
         new(Probe.Input, IpVersion.V4, protocol) { Port = port };

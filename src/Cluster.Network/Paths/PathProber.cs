@@ -28,10 +28,12 @@ internal sealed partial class PathProber : IDisposable
     private readonly PathMonitor _monitor;
     private readonly ProbeNetwork _plain;
     private readonly ProbeNetwork _encrypted;
+    private readonly BrokenPathsFile _file;
     private readonly ILogger _logger;
     private HashSet<NodeId> _avoided = [];
     private ValueList<ServiceId> _cutOff;
     private bool _routesToFailedTasks;
+    private string? _meshObstacle;
     private long _ejections;
 
     public PathProber(string directory, RouteSocket routes, ILogger logger)
@@ -40,6 +42,8 @@ internal sealed partial class PathProber : IDisposable
         _plain = new ProbeNetwork(namespaces, routes, isEncrypted: false);
         _encrypted = new ProbeNetwork(namespaces, routes, isEncrypted: true);
         _monitor = new PathMonitor(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))), Send);
+        _file = new BrokenPathsFile(Path.Combine(directory, "broken"));
+        _monitor.Inherit(_file.Read());
         _logger = logger;
     }
 
@@ -48,7 +52,11 @@ internal sealed partial class PathProber : IDisposable
         get
         {
             lock (_lock)
-                return new NodePaths(_monitor.Peers, _cutOff) { RoutesToFailedTasks = _routesToFailedTasks };
+                return new NodePaths(_monitor.Peers, _cutOff)
+                {
+                    RoutesToFailedTasks = _routesToFailedTasks,
+                    MeshObstacle = _meshObstacle,
+                };
         }
     }
 
@@ -65,6 +73,19 @@ internal sealed partial class PathProber : IDisposable
         {
             if (_monitor.UseReadyTasks(tasks))
                 _news.Writer.TryWrite(true);
+        }
+    }
+
+    /// <summary>Takes the <see cref="NodePaths.MeshObstacle"/>.</summary>
+    public void UseMeshObstacle(string? obstacle)
+    {
+        lock (_lock)
+        {
+            if (obstacle == _meshObstacle)
+                return;
+            _meshObstacle = obstacle;
+            _monitor.UseMeshState(isBlocked: obstacle is not null);
+            _news.Writer.TryWrite(true);
         }
     }
 
@@ -98,9 +119,15 @@ internal sealed partial class PathProber : IDisposable
         bool hasPeers =
             !table.Networks.IsEmpty && table.Nodes.Count > 1 && Underlay.WhyApart(table.NodeAddress) is null;
         if (!hasPeers)
+        {
+            _file.Write([]);
             await _plain.RemoveAsync();
+        }
         else if (underlay is not null)
+        {
             await _plain.ApplyAsync(table, underlay);
+        }
+
         _opened.Writer.TryWrite(true);
 
         if (!hasPeers || !table.Networks.Any(static network => network.IsEncrypted))
@@ -121,7 +148,9 @@ internal sealed partial class PathProber : IDisposable
             if (!Tick())
                 continue;
             _news.Writer.TryWrite(true);
-            LogChanges(Paths.Peers);
+            ValueList<PeerPath> peers = Paths.Peers;
+            _file.Write(peers);
+            LogChanges(peers);
         }
     }
 

@@ -35,10 +35,12 @@ internal sealed record NodeImpairment(V1.ProxyPaths Paths, bool HasDaemon, IRead
     {
         PeerPath[] peers = [.. paths.Peers.DistinctBy(static path => path.Peer)];
         int broken = paths.Peers.Where(static path => path.IsBroken).DistinctBy(static path => path.Peer).Count();
+        bool isBlocked = paths.MeshObstacle is not null;
         return new()
         {
-            BrokenPercent = 100 * broken / Math.Max(peers.Length, 1),
-            HasCutOffServices = !paths.CutOffServices.IsEmpty,
+            BrokenPercent = isBlocked ? 100 : 100 * broken / Math.Max(peers.Length, 1),
+            HasCutOffServices = isBlocked || !paths.CutOffServices.IsEmpty,
+            BlockedByFirewall = isBlocked,
             RoutesToFailedTasks = paths.RoutesToFailedTasks,
             Peers =
             {
@@ -82,9 +84,14 @@ internal sealed record NodeImpairment(V1.ProxyPaths Paths, bool HasDaemon, IRead
             return $"{cause}, and the node still uses tasks that were replaced";
         }
 
-        return IsIsolated && Paths.BrokenPercent - peer.BrokenPercent >= MinDifference
-            ? "the node cannot reach the tasks of most other nodes"
-            : null;
+        if (!IsIsolated || Paths.BrokenPercent - peer.BrokenPercent < MinDifference)
+        {
+            return null;
+        }
+
+        return Paths.BlockedByFirewall
+            ? "a firewall of the node drops the traffic of containers"
+            : "the node cannot reach the tasks of most other nodes";
     }
 
     private static IEnumerable<string> FailingTasksOf(LiveRoute route)

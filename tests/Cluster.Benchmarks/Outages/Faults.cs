@@ -24,6 +24,11 @@ internal static class Faults
         new("mtu", lab => lab.DropAsync("iifname w1 meta length > 1400", "oifname w1 meta length > 1400")),
         new("loss", lab => lab.DropAsync($"iifname w1 {OneInTen}", $"oifname w1 {OneInTen}")),
         new("one-way", lab => lab.DropAsync("oifname w1 ether type ip")),
+        new("firewall", CloseFirewallAsync),
+        new("device-deleted", lab => lab.RunAsync("exec", "w1", "ip", "link", "delete", "cluster-mesh"))
+        {
+            AppliesToSwarm = false,
+        },
         new("managers-cut", lab => lab.DropAsync(ToManagers)),
         new("all-workers-cut", lab => lab.DropAsync(ToManagers))
         {
@@ -50,6 +55,7 @@ internal static class Faults
             CheckedPage = SiteTiers.Page,
             BootSeconds = 10,
         },
+        new("quorum-cut", lab => lab.DropAsync("tcp dport 2377")) { HoldSeconds = 40 },
         new("quorum", lab => lab.StopDaemonsAsync("m2", "m3")) { HoldSeconds = 40 },
         new("quorum-crash", lab => WithoutQuorumAsync(lab, lab.CrashApiAsync)) { Page = SiteTiers.PageWithoutStore },
         new("quorum-reboot", lab => WithoutQuorumAsync(lab, () => lab.RebootAsync("w1")))
@@ -71,6 +77,14 @@ internal static class Faults
         await lab.StopDaemonsAsync("m1");
         await lab.UntilAsync("another manager leads", async () => await lab.FindLeaderAsync() is "m2" or "m3");
         await lab.RepairAsync();
+    }
+
+    private static async Task CloseFirewallAsync(FaultyLab lab)
+    {
+        const string rules = "table inet closed { chain pass { type filter hook forward priority 0; policy drop; }; }";
+        await lab.RunAsync("exec", "w1", "nft", rules);
+        lab.StartClock();
+        lab.OnRepair(() => lab.RunAsync("exec", "w1", "nft", "delete table inet closed"));
     }
 
     private static async Task FlapAsync(FaultyLab lab)

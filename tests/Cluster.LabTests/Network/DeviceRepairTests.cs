@@ -21,6 +21,7 @@ public sealed class DeviceRepairTests
         "ip link delete $bridge",
         "for port in $(ip -br link show master $bridge | cut -d@ -f1); do ip link set $port nomaster; done",
         "for port in $(ip -br link show master $bridge | cut -d@ -f1); do ip link set $port down; done",
+        "for port in $(ip -br link show master $bridge | cut -d@ -f1); do ip link delete $port; done",
     ];
 
     [Fact]

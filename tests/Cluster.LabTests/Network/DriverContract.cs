@@ -54,6 +54,8 @@ internal static partial class DriverContract
             [nameof(Deleting_a_flow_spares_its_successor)] = Deleting_a_flow_spares_its_successor,
             [nameof(Quiet_connections_last)] = Quiet_connections_last,
             [nameof(PathContract.Traffic_avoids_broken_paths_and_failed_tasks)] = PathContract.Traffic_avoids_broken_paths_and_failed_tasks,
+            [nameof(PathContract.Connections_to_a_virtual_ip_pass_over_a_silent_task)] =
+                PathContract.Connections_to_a_virtual_ip_pass_over_a_silent_task,
             [nameof(Connections_to_a_replaced_task_are_reset)] = Connections_to_a_replaced_task_are_reset,
             [nameof(Connections_to_a_task_that_left_during_a_restart_are_reset)] = Connections_to_a_task_that_left_during_a_restart_are_reset,
             [nameof(Resets_spare_the_next_task_at_an_address)] = Resets_spare_the_next_task_at_an_address,

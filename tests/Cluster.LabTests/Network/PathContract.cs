@@ -22,7 +22,8 @@ internal static class PathContract
         ServiceEndpoint web = cluster.AddService("web", 50, isPublished: true);
         await cluster.StartTaskAsync(web, cluster.Nodes[1], 11);
         await cluster.StartTaskAsync(web, cluster.Nodes[2], 12);
-        SafeFileHandle caller = entry.PlaceOf(await cluster.StartTaskAsync(cluster.AddService("shop", 51), entry, 20));
+        TaskEndpoint shop = await cluster.StartTaskAsync(cluster.AddService("shop", 51), entry, 20);
+        SafeFileHandle caller = entry.PlaceOf(shop);
         await cluster.StartProbingAsync();
         await ExpectAsync(entry, cluster.Nodes[1], PathState.Healthy);
         string table = await HandleOfMeshAsync(entry);
@@ -35,6 +36,17 @@ internal static class PathContract
         await ExpectOnlyAsync("node3", "10.0.1.12");
         Assert.Equal(table, await HandleOfMeshAsync(entry));
         Assert.Empty(entry.Plane.Paths.CutOffServices);
+
+        // The next process begins with this verdict.
+        await entry.RestartAsync();
+        await cluster.TellAsync();
+        Assert.Equal(
+            PathState.Unreachable,
+            entry.Plane.Paths.Peers.Single(path => path.Peer == cluster.Nodes[1].Id).State
+        );
+        await entry.Thread.RunAsync(() => entry.Plane.AttachAsync(TestNode.Request(shop), CancellationToken.None));
+        await ExpectOnlyAsync("node3", "10.0.1.12");
+        await entry.StartProbingAsync([shop.Id]);
 
         // The kernel answers for a daemon that does nothing.
         await cluster.Nodes[1].RestartAsync();
@@ -63,6 +75,36 @@ internal static class PathContract
                 Assert.All([inside, outside], answer => Assert.StartsWith(server, answer, StringComparison.Ordinal));
             }
         }
+    }
+
+    /// <summary>Nothing probes here, as on a node whose daemon is down.</summary>
+    public static async Task Connections_to_a_virtual_ip_pass_over_a_silent_task(TestCluster cluster)
+    {
+        const int Connections = 40;
+        TestNode entry = cluster.Nodes[0];
+        ServiceEndpoint web = cluster.AddService("web", 50);
+        await cluster.StartTaskAsync(web, cluster.Nodes[1], 11);
+        await cluster.StartTaskAsync(web, cluster.Nodes[2], 12);
+        await cluster.StartTaskAsync(web, cluster.Nodes[2], 13);
+        SafeFileHandle caller = entry.PlaceOf(await cluster.StartTaskAsync(cluster.AddService("shop", 51), entry, 20));
+
+        await DropAsync(cluster, "oifname host2 udp dport 4789");
+        for (int i = 0; i < Connections; i++)
+            Assert.StartsWith("node3", await AskAsync(), StringComparison.Ordinal);
+
+        await RepairAsync(cluster);
+        await Eventually.HoldsAsync(
+            "the task gets connections again",
+            Eventually.Patience,
+            async _ =>
+            {
+                string answer = await AskAsync();
+                return answer.StartsWith("node2", StringComparison.Ordinal) ? null : answer;
+            },
+            CancellationToken.None
+        );
+
+        Task<string> AskAsync() => Sockets.AskAsync(caller, SocketType.Stream, VirtualIp, TestCluster.TargetPort);
     }
 
     public static Task DropAsync(TestCluster cluster, string packets) =>

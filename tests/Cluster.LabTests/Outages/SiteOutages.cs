@@ -10,7 +10,7 @@ using Xunit;
 namespace Cluster.LabTests.Outages;
 
 /// <summary>
-/// Takes a site through three faults. Its store runs on the only manager, and each of two workers runs a task of web
+/// Takes a site through four faults. Its store runs on the only manager, and each of two workers runs a task of web
 /// and one of api. The benchmark <c>outages</c> measures how long requests fail.
 /// </summary>
 internal sealed class SiteOutages(Lab lab, SiteClient client, CancellationToken ct)
@@ -54,6 +54,7 @@ internal sealed class SiteOutages(Lab lab, SiteClient client, CancellationToken 
         await site.ServesAsync(SiteTiers.Page, lab.Hosts);
 
         await site.BlockPathAsync(isEncrypted ? "4790-4792" : "4789");
+        await site.CloseFirewallAsync();
         await site.CrashWithoutQuorumAsync();
         await site.CutPowerAsync();
 
@@ -80,6 +81,19 @@ internal sealed class SiteOutages(Lab lab, SiteClient client, CancellationToken 
             (string status, string host) = await GetAsync("m1", SiteClient.PublishedPort, SiteTiers.HostnamePage);
             return host == "w2" ? null : $"{status} {host}";
         });
+    }
+
+    private async Task CloseFirewallAsync()
+    {
+        const string rules = "table inet closed { chain pass { type filter hook forward priority 0; policy drop; }; }";
+        (await lab.ExecuteAsync("w1", ["nft", rules], ct)).OrThrow();
+        await ServesAsync(SiteTiers.Page, ["m1", "w2"]);
+        await HasHealthAsync("w1", "503");
+        await ReportsBrokenPathAsync("w1", "table inet closed");
+
+        (await lab.ExecuteAsync("w1", ["nft", "delete table inet closed"], ct)).OrThrow();
+        await HasHealthAsync("w1", "200");
+        await ServesAsync(SiteTiers.Page, lab.Hosts);
     }
 
     private async Task CrashWithoutQuorumAsync()

@@ -107,6 +107,24 @@ public sealed class PathTests
         Assert.DoesNotContain(cluster.Nodes[0].Id, cluster.Nodes[2].Uses);
     }
 
+    [Theory]
+    [InlineData(1, 2)]
+    [InlineData(2, 3)]
+    public void Tasks_of_nodes_that_stay_down_serve_only_if_they_are_the_majority(int down, int used)
+    {
+        ProbedCluster cluster = Settled(3);
+        Array.ForEach(cluster.Nodes[..down], static node => node.IsDown = true);
+        cluster.TellAll();
+        cluster.Run(19, () => AssertAllUseAll(cluster));
+        cluster.TellAll();
+        cluster.Run(2);
+        Assert.Equal(used, cluster.Nodes[2].Uses.Length);
+
+        Array.ForEach(cluster.Nodes, static node => node.IsDown = false);
+        cluster.TellAll();
+        AssertAllUseAll(cluster);
+    }
+
     [Fact]
     public void A_flapping_node_stays_out_after_its_second_failure()
     {

@@ -81,7 +81,7 @@ public sealed class NetlinkTests
         ReadOnlyMemory<byte> rest = message;
         Assert.True(NetlinkReader.TryNext(ref rest, out NetlinkMessage read));
         Assert.Equal((NetlinkType.NewLink, 3u, false, 0), (read.Type, read.Sequence, read.IsInterrupted, rest.Length));
-        Assert.Equal(new Link(4, "", "whose it is", 2), Link.Parse(read.Payload.Span));
+        Assert.Equal(new Link(4, "", "whose it is", 2) { IsUp = true }, Link.Parse(read.Payload.Span));
     }
 
     [Fact]

@@ -45,6 +45,21 @@ public sealed class PathProblemTests
     }
 
     [Fact]
+    public void A_firewall_that_probes_pass_is_named_until_it_is_opened()
+    {
+        PathReport blocked = PathReport.Of(NodePaths.None with { MeshObstacle = "chain forward drops traffic" });
+        _scene.Paths = node => node == Second ? blocked.ToProto().ToModel() : PathReport.Of(NodePaths.None);
+        _scene.Run(Minute);
+        _scene.AssertAlerts("+broken-path n2");
+        Assert.Equal("a firewall on node n2 blocks traffic to its tasks", Problem.Summary);
+        Assert.Equal(blocked.MeshObstacle, Problem.Reason);
+
+        Break(static (_, _) => false);
+        _scene.Run(Minute);
+        _scene.AssertAlerts("-broken-path n2");
+    }
+
+    [Fact]
     public void The_peers_alone_reveal_an_mtu_black_hole_also_when_the_node_goes_down()
     {
         Break(TouchesSecond, PathState.DropsLargePackets);

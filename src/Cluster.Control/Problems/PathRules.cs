@@ -110,7 +110,7 @@ internal static class PathRules
             .MaxBy(static alike => (alike.Count(), alike.Key))!
             .First();
         bool isCutOff = paths.Any(path => situation.Signals.Paths.ReportOf(path.From)!.IsCutOff);
-        string effect = isCutOff ? "; some node reaches no task of a service" : "";
+        string effect = isCutOff ? "; some node has no healthy path to a service" : "";
         ProblemSubject subject = symptom.Problem.Subject;
         string command = subject == Network ? "cluster doctor --all" : $"cluster doctor {subject.Name}";
         TimeSpan[] graces =

@@ -56,6 +56,8 @@ internal static partial class DriverContract
             [nameof(PathContract.Traffic_avoids_broken_paths_and_failed_tasks)] = PathContract.Traffic_avoids_broken_paths_and_failed_tasks,
             [nameof(PathContract.Connections_to_a_virtual_ip_pass_over_a_silent_task)] =
                 PathContract.Connections_to_a_virtual_ip_pass_over_a_silent_task,
+            [nameof(PathContract.Connections_to_a_virtual_ip_pass_over_a_task_that_does_not_listen)] =
+                PathContract.Connections_to_a_virtual_ip_pass_over_a_task_that_does_not_listen,
             [nameof(Connections_to_a_replaced_task_are_reset)] = Connections_to_a_replaced_task_are_reset,
             [nameof(Connections_to_a_task_that_left_during_a_restart_are_reset)] = Connections_to_a_task_that_left_during_a_restart_are_reset,
             [nameof(Resets_spare_the_next_task_at_an_address)] = Resets_spare_the_next_task_at_an_address,

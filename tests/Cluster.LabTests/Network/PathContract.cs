@@ -107,6 +107,28 @@ internal static class PathContract
         Task<string> AskAsync() => Sockets.AskAsync(caller, SocketType.Stream, VirtualIp, TestCluster.TargetPort);
     }
 
+    public static async Task Connections_to_a_virtual_ip_pass_over_a_task_that_does_not_listen(TestCluster cluster)
+    {
+        const int Connections = 40;
+        TestNode entry = cluster.Nodes[0];
+        ServiceEndpoint web = cluster.AddService("web", 50);
+        await cluster.StartTaskAsync(web, cluster.Nodes[2], 12);
+        await cluster.StartTaskAsync(web, cluster.Nodes[2], 13);
+        await cluster.StartTaskAsync(web, cluster.Nodes[1], 11);
+        SafeFileHandle caller = entry.PlaceOf(await cluster.StartTaskAsync(cluster.AddService("shop", 51), entry, 20));
+        await AskAsync(TestCluster.TargetPort);
+
+        cluster.Nodes[1].StopPrograms();
+        for (int i = 0; i < Connections; i++)
+            Assert.StartsWith("node3", await AskAsync(TestCluster.TargetPort), StringComparison.Ordinal);
+
+        // No task has accepted a connection to this port.
+        SocketException failure = await Assert.ThrowsAsync<SocketException>(() => AskAsync(TestCluster.TargetPort + 1));
+        Assert.Equal(SocketError.ConnectionRefused, failure.SocketErrorCode);
+
+        Task<string> AskAsync(int port) => Sockets.AskAsync(caller, SocketType.Stream, VirtualIp, port);
+    }
+
     public static Task DropAsync(TestCluster cluster, string packets) =>
         cluster.Switch.RunAsync(() =>
         {

@@ -8,10 +8,13 @@ namespace Cluster.Proxy.Http;
 /// </summary>
 internal static class RequestDelivery
 {
-    private static readonly HttpRequestOptionsKey<bool> Written = new(nameof(Written));
+    /// <summary>A task may close an idle connection just as a read is sent. More repeats would multiply a harmful one.</summary>
+    private const int MaxWritesOfRead = 2;
+
+    private static readonly HttpRequestOptionsKey<int> Writes = new(nameof(Writes));
 
     /// <summary>Called for each header while the request is written to a connection.</summary>
-    /// <exception cref="IOException">The HTTP client is repeating a request that may have had an effect.</exception>
+    /// <exception cref="IOException">The HTTP client is repeating the request more often than is safe.</exception>
     public static void OnHeaderWritten(string name, HttpRequestMessage request)
     {
         // The proxy sets this header on every request.
@@ -21,13 +24,14 @@ internal static class RequestDelivery
         }
 
         // Over HTTP/2, the client repeats only what the task has declared unprocessed.
-        bool isRepeatedBlindly = request.Version.Major == 1 && WasWritten(request);
-        if (isRepeatedBlindly && !OnlyReads(request.Method.Method))
+        request.Options.TryGetValue(Writes, out int writes);
+        int maxWrites = OnlyReads(request.Method.Method) ? MaxWritesOfRead : 1;
+        if (request.Version.Major == 1 && writes >= maxWrites)
         {
             throw new IOException("it closed the connection");
         }
 
-        request.Options.Set(Written, true);
+        request.Options.Set(Writes, writes + 1);
     }
 
     public static bool OnlyReads(string method) => method is "GET" or "HEAD" or "OPTIONS";
@@ -44,7 +48,7 @@ internal static class RequestDelivery
         WasWritten(request) && !IsNodeSilent(failure);
 
     private static bool WasWritten(HttpRequestMessage? request) =>
-        request is not null && request.Options.TryGetValue(Written, out _);
+        request is not null && request.Options.TryGetValue(Writes, out _);
 
     /// <summary>A task that exits closes its connections. Silence means that its node is lost.</summary>
     private static bool IsNodeSilent(Exception? failure) =>

@@ -25,6 +25,6 @@ internal static class DashboardForwarder
             return;
         }
 
-        logged.Complete(await StreamForwarder.CarryAsync(connection, socket, sendsHeader: true));
+        await StreamForwarder.CarryAsync(connection, socket, sendsHeader: true, logged);
     }
 }

@@ -10,6 +10,8 @@ internal sealed class LoggedConnection(AccessLog log, ConnectionContext connecti
 {
     private readonly long _began = log.Time.GetTimestamp();
 
+    public TimeProvider Time => log.Time;
+
     public LiveRoute? Route { get; init; }
 
     /// <summary>The task of the latest attempt.</summary>
@@ -19,7 +21,7 @@ internal sealed class LoggedConnection(AccessLog log, ConnectionContext connecti
 
     public void Refuse(string reason) => End(V1.RouteLogKind.ClientError, reason, bytes: 0);
 
-    public void Fail(string reason) => End(V1.RouteLogKind.ServerError, reason, bytes: 0);
+    public void Fail(string reason, long bytes = 0) => End(V1.RouteLogKind.ServerError, reason, bytes);
 
     private void End(V1.RouteLogKind kind, string reason, long bytes)
     {

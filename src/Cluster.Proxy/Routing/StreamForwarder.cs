@@ -12,6 +12,9 @@ internal static class StreamForwarder
 {
     private const int MaxAttempts = 3;
 
+    /// <summary>A reset discards what has yet to be sent, and some servers reset right after their last message.</summary>
+    private static readonly TimeSpan MinSilenceForReset = TimeSpan.FromSeconds(1);
+
     public static async Task RunAsync(ConnectionContext connection, LiveRoute route, LoggedConnection logged)
     {
         if (!route.Admits(RequestHandler.Unmapped(((IPEndPoint)connection.RemoteEndPoint!).Address)))
@@ -31,7 +34,7 @@ internal static class StreamForwarder
             {
                 using Socket socket = await task.ConnectAsync(route.Spec.Port, isSmall: false, CancellationToken.None);
                 task.Counters.Connection();
-                logged.Complete(await CarryAsync(connection, socket, route.Spec.SendsProxyHeader));
+                await CarryAsync(connection, socket, route.Spec.SendsProxyHeader, logged);
                 return;
             }
             catch (SocketException e)
@@ -49,17 +52,26 @@ internal static class StreamForwarder
         logged.Fail(reason);
     }
 
-    /// <summary>Returns the number of bytes that were sent to the client.</summary>
-    public static async Task<long> CarryAsync(ConnectionContext connection, Socket socket, bool sendsHeader)
+    /// <summary>Ends with the connection, and logs it. If the task is lost, the client gets a reset instead of an orderly end.</summary>
+    public static async Task CarryAsync(ConnectionContext connection, Socket socket, bool sendsHeader, LoggedConnection logged)
     {
         await using NetworkStream stream = new(socket);
         using CancellationTokenSource ending = new();
         Task sending = SendAsync();
-        CountingWriter output = new(connection.Transport.Output);
-        await CopyAsync(() => stream.CopyToAsync(output, ending.Token));
+        long heardAt = logged.Time.GetTimestamp();
+        CountingWriter output = new(connection.Transport.Output) { Written = () => heardAt = logged.Time.GetTimestamp() };
+        bool isComplete = await CopyAsync(() => stream.CopyToAsync(output, ending.Token));
+        bool hasClientLeft = connection.ConnectionClosed.IsCancellationRequested;
         await ending.CancelAsync();
         await sending;
-        return output.Bytes;
+        if (isComplete || hasClientLeft || logged.Time.GetElapsedTime(heardAt) < MinSilenceForReset)
+        {
+            logged.Complete(output.Bytes);
+            return;
+        }
+
+        logged.Fail("the connection to the task was reset or timed out", output.Bytes);
+        connection.Abort();
 
         async Task SendAsync()
         {

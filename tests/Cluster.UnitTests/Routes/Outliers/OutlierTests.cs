@@ -5,6 +5,8 @@ using Cluster.Proxy.Hosting;
 using Cluster.Proxy.Middlewares;
 using Cluster.Proxy.Outliers;
 using Cluster.Proxy.Routing;
+using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.AspNetCore.Http.Features;
 using Xunit;
 
 namespace Cluster.UnitTests.Routes.Outliers;
@@ -205,7 +207,26 @@ public sealed class OutlierTests : ReplicatedSite
     }
 
     [Fact]
-    public async Task A_stream_outlives_the_removal_of_its_task_and_ends_with_a_reset()
+    public async Task A_read_that_gets_no_response_arrives_at_most_twice_for_each_attempt()
+    {
+        Faults[1] = static context =>
+        {
+            context.Features.GetRequiredFeature<IConnectionSocketFeature>().Socket.Shutdown(SocketShutdown.Both);
+            return Task.CompletedTask;
+        };
+        await RouteAsync([1]);
+
+        Assert.StartsWith("502", await VisitAsync(), StringComparison.Ordinal);
+        Assert.InRange(Visits.Count, 3, 6);
+    }
+
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(5, true)]
+    public async Task A_stream_outlives_the_removal_of_its_task_and_is_reset_if_the_task_was_silent(
+        int silentSeconds,
+        bool isReset
+    )
     {
         using TcpListener task = ListenAsFourthTask();
         await RouteAsync([4]);
@@ -219,8 +240,18 @@ public sealed class OutlierTests : ReplicatedSite
         await RouteAsync([1]);
         await accepted.SendAsync(one);
         Assert.Equal(1, await client.Client.ReceiveAsync(one));
+        Advance(silentSeconds);
         accepted.Close(timeout: 0);
-        Assert.Equal(0, await client.Client.ReceiveAsync(one));
+        Task<int> end = client.Client.ReceiveAsync(one);
+        if (isReset)
+        {
+            SocketException failure = await Assert.ThrowsAsync<SocketException>(() => end);
+            Assert.Equal(SocketError.ConnectionReset, failure.SocketErrorCode);
+        }
+        else
+        {
+            Assert.Equal(0, await end);
+        }
     }
 
     private Task PassTimeUntilAsync(Func<Task<bool>> holds) =>

@@ -149,10 +149,13 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         string? apart = table.Nodes.Count > 1 ? Underlay.WhyApart(table.NodeAddress) : null;
         if (apart is not null && apart != _apart) LogApart(apart);
         _apart = apart;
+        bool isFirst = !_isTold;
         (_table, _isTold) = (WithPossibleIpv6(Underlay.WithinReach(table)), true);
         _paths.UseTable(_table, FindUnderlay() ?? Underlay.Usual);
-        Decide();
-        await ApplyLockedAsync(ct);
+
+        // A restarted daemon must not offer the tasks that a firewall blocks, not even until its first maintenance.
+        Func<Task>[] checks = isFirst ? [Steps.Of(WatchFirewalls)] : [];
+        await Steps.DoAllAsync([.. checks, Steps.Of(Decide), () => ApplyLockedAsync(ct)], ct);
         return true;
     }, ct);
 

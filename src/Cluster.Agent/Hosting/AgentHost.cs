@@ -282,6 +282,9 @@ public sealed partial class AgentHost(AgentHostOptions options)
             case AgentEffect.FinalSyncEnded ended:
                 _finalSync.Ended(ended.Results);
                 break;
+            case AgentEffect.LogDecision decided:
+                LogDecision(options.Logger, decided.TaskId, decided.Decision);
+                break;
             case AgentEffect.Send send:
                 sessions.Send(send.Session, send.Message);
                 break;
@@ -378,6 +381,9 @@ public sealed partial class AgentHost(AgentHostOptions options)
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "the agent cannot list the containers of this node and will retry: {Reason}")]
     private static partial void LogNotListed(ILogger logger, string reason);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "task {TaskId} {Decision}")]
+    private static partial void LogDecision(ILogger logger, TaskId taskId, string decision);
 }
 
 /// <summary>An input to the event loop that owns the core.</summary>

@@ -59,6 +59,10 @@ public abstract record AgentEffect
     /// <summary>The shutdown may continue. Has a result for each replicated volume whose primary is this node.</summary>
     public sealed record FinalSyncEnded(IReadOnlyList<FinalSyncResult> Results) : AgentEffect;
 
+    /// <summary>Logs a decision that the node has made alone, because the managers may not hear of it for long.</summary>
+    /// <param name="Decision">A clause that follows the task's id.</param>
+    public sealed record LogDecision(TaskId TaskId, string Decision) : AgentEffect;
+
     public sealed record Send(long Session, AgentMessage Message) : AgentEffect;
 
     /// <summary>Closes an unusable session and opens a new one, with a different manager if there is one.</summary>

@@ -50,12 +50,12 @@ internal sealed class TaskStore(StepBuilder step, StatusReporter reporter)
     }
 
     /// <summary>Counts a restart without a leader.</summary>
-    public void EnterRestarting(StoredTask task, string reason, ClusterTime now) => Set(task, task.Status with
+    public void EnterRestarting(StoredTask task, string reason, ClusterTime now)
     {
-        Message = "restarting",
-        StatedCause = TaskCause.Restarting,
-        LocalRestarts = new((task.Status.LocalRestarts?.Count ?? 0) + 1, now, Shortened(reason)),
-    });
+        LocalRestarts restarts = new((task.Status.LocalRestarts?.Count ?? 0) + 1, now, Shortened(reason));
+        Set(task, task.Status with { Message = "restarting", StatedCause = TaskCause.Restarting, LocalRestarts = restarts });
+        step.Do(new AgentEffect.LogDecision(task.Id, $"is restarted without a leader, after: {restarts.Reason}"));
+    }
 
     /// <summary>Records that the task has been draining its connections since the given time.</summary>
     public void EnterDraining(StoredTask task, ClusterTime since, string message) =>

@@ -35,7 +35,8 @@ internal sealed class Rehearsal(LeaderView leader, IReadOnlyList<NodeRecord> fai
         Settle();
         MarkDown();
         Settle();
-        if (NodeReturn.WaitsUntil(_state, _now) is { } until)
+        bool mayWait = _state.Nodes.Any(node => NodeReturn.EndOfWait(node) > _now);
+        if (mayWait && _state.Services.Max(service => NodeReturn.WaitsUntil(_state, service, _now)) is { } until)
         {
             _now = until;
             Settle();

@@ -3,32 +3,35 @@ using Cluster.Control.Orchestrator;
 namespace Cluster.Control.Scheduler;
 
 /// <summary>
-/// Delays scheduling after all nodes were down, because the first node to return would get all tasks. Tasks that can
-/// run on any node wait for the other nodes, but only briefly: machines that lost power together mostly return
-/// together.
+/// Delays scheduling after all nodes that a service may use were down, because the first node to return would get all
+/// tasks. They wait for the other nodes, but only briefly: machines that lost power or the managers together mostly
+/// return together.
 /// </summary>
 internal static class NodeReturn
 {
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
 
-    /// <returns>The time until which tasks wait, or null if some node was up all along or no node is missing.</returns>
-    public static ClusterTime? WaitsUntil(StoreView view, ClusterTime now)
+    /// <summary>The latest time until which tasks may wait because of this node. None if it has just joined, and was not down.</summary>
+    public static ClusterTime EndOfWait(NodeRecord node) =>
+        node.IsAvailable() && node.Status.Since - node.Meta.CreatedAt >= Timeout ? node.Status.Since + Timeout : default;
+
+    /// <returns>The time until which the service's tasks wait, or null if one of its nodes was up all along or none is missing.</returns>
+    public static ClusterTime? WaitsUntil(StoreView view, ServiceRecord service, ClusterTime now)
     {
-        ClusterTime? first = null;
+        PlacementConstraints constraints = PlacementConstraints.Of(service.Spec.Placement);
+        ClusterTime? until = null;
         bool isAnyAway = false;
-        foreach (NodeRecord node in view.Nodes)
+        foreach (NodeRecord node in view.Nodes.Where(constraints.Matches))
         {
             if (node.IsAvailable())
             {
-                // A node that has just joined was not down.
-                bool hasReturned = node.Status.Since - node.Meta.CreatedAt >= Timeout;
-                if (!hasReturned || node.Status.Since + Timeout <= now) return null;
-                first = ReconcileResult.Earlier(first, node.Status.Since);
+                if (EndOfWait(node) <= now) return null;
+                until = ReconcileResult.Earlier(until, EndOfWait(node));
             }
 
             isAnyAway |= node is { Status: { State: NodeState.Down, HasLeft: false }, Spec.Availability: NodeAvailability.Active };
         }
 
-        return isAnyAway && first is { } back ? back + Timeout : null;
+        return isAnyAway ? until : null;
     }
 }

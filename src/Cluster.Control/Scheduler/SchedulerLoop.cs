@@ -18,8 +18,12 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
     private readonly RankingCache _rankings = new(caches.Load);
 
     /// <summary>Forgets which tasks were tried; the rebuild that follows enqueues all pending tasks.</summary>
+    /// <summary>Spares the search for returning nodes while there are none.</summary>
+    private ClusterTime _mayWaitUntil;
+
     public void Reset()
     {
+        _mayWaitUntil = default;
         _groups.Clear();
         _groupOf.Clear();
         _ordinals.Clear();
@@ -35,6 +39,7 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
                 break;
             case Table.Nodes:
                 queue.Nodes.Add(((NodeRecord)change.Row).Id);
+                _mayWaitUntil = ClusterTime.Later(_mayWaitUntil, NodeReturn.EndOfWait((NodeRecord)change.Row));
                 if (Csi.CsiVolumeLoop.ChangesDrivers(change)) WakeUsersOfClusterVolumes(queue);
                 break;
             case Table.Cluster when Backups.RestoreHold.IsChangedBy(change):
@@ -78,10 +83,9 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
         ImmutableArray<Report>.Builder reports = ImmutableArray.CreateBuilder<Report>();
         bool moreWork = false;
         ClusterTime? nextWake = null;
-        ClusterTime? heldUntil = _groups.Values.Any(static group => group.Queue.Count > 0) ? NodeReturn.WaitsUntil(transaction, context.Now) : null;
         foreach (PlacementGroup group in _groups.Values.ToArray())
         {
-            if (group.Queue.Count > 0 && heldUntil is { } until && !HasOwnNode(transaction, group))
+            if (group.Queue.Count > 0 && FindWait(transaction, group, context.Now) is { } until)
             {
                 nextWake = ReconcileResult.Earlier(nextWake, until);
                 continue;
@@ -110,9 +114,13 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
             if (group.Filters is { Csi.IsEmpty: false }) queue.Services.Add(group.Key.ServiceId);
     }
 
-    /// <summary>Whether the group's tasks are bound to specific nodes.</summary>
-    private static bool HasOwnNode(StoreView view, PlacementGroup group) =>
-        !group.Key.SlotNode.IsNone || (view.GetService(group.Key.ServiceId) is { } service && VolumeClaims.HaveAny(view, service));
+    /// <summary>Tasks that are bound to specific nodes do not wait for others.</summary>
+    private ClusterTime? FindWait(StoreView view, PlacementGroup group, ClusterTime now)
+    {
+        if (now >= _mayWaitUntil || view.GetService(group.Key.ServiceId) is not { } service) return null;
+        bool hasOwnNode = !group.Key.SlotNode.IsNone || VolumeClaims.HaveAny(view, service);
+        return hasOwnNode ? null : NodeReturn.WaitsUntil(view, service, now);
+    }
 
     private void OnTask(TaskRecord? before, TaskRecord? after, WorkQueue queue)
     {

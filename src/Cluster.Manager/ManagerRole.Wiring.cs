@@ -96,7 +96,7 @@ public sealed partial class ManagerRole
         _identities = new IdentityLoops(authorizer, identityWatcher, lease, unrecorded, identityWriter, audit, auditWriter);
         _registration = new ManagerRegistration(options, peerOptions, _control, leader, options.Loggers.CreateLogger<ManagerRegistration>());
         _membership = new MembershipReconciler(_raft, _control, options.TimeProvider, options.Loggers.CreateLogger<MembershipReconciler>());
-        _reports = new NodeReports(_control, options.TimeProvider, options.Loggers.CreateLogger<NodeReports>());
+        _reports = new NodeReports(_control, options.ListAnsweringNodes, options.TimeProvider, options.Loggers.CreateLogger<NodeReports>());
         NodeReportsClient leaderReports = new(leader, _reports, options.NodeId);
         _statuses = new StatusRelay(leaderReports.UpdateTaskStatusesAsync);
         _load = new LoadRelay(sessions, leaderReports, options.TimeProvider);

@@ -28,7 +28,14 @@ plug_in() {
     ip -n "$switch" link set "$node" master br0 up
 }
 
-end_host() { kill_node_processes; }
+# The machine's kernel outlives the host, and must not answer its peers' path probes. The next daemon creates the devices again.
+end_host() {
+    local probes
+    kill_node_processes
+    for probes in "$node_run"/paths/{plain,encrypted}; do
+        nsenter --net="$probes" ip link delete tunnel 2>/dev/null || true
+    done
+}
 
 # What a machine has no more after its power was gone, beside its processes.
 forget_host() {

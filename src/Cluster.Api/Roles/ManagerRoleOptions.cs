@@ -94,6 +94,9 @@ public sealed record ManagerRoleOptions
     /// <summary>Makes the image lookups that the calling method starts try these logins before the cluster's.</summary>
     public Action<IEnumerable<Registry>> UseLogins { get; init; } = static _ => { };
 
+    /// <summary>Returns the nodes that answer this node's path probes. Must not block.</summary>
+    public Func<IEnumerable<Model.Ids.NodeId>> ListAnsweringNodes { get; init; } = static () => [];
+
     /// <summary>
     /// How long this manager waits at least for a silent leader before it starts an election; null: 500 ms.
     /// </summary>

@@ -1,9 +1,10 @@
 namespace Cluster.Control.Dispatcher;
 
 /// <summary>
-/// Spreads out the replacement of tasks when most nodes fall silent at once. The fault is then probably near the
-/// managers: the tasks still serve, and their replacements would overload the few other nodes. The share and the rate
-/// are those of Kubernetes' node controller, which however stops altogether in a small cluster.
+/// Delays the replacement of a silent node's tasks while they probably still serve. A node whose kernel answers probes
+/// may only be restarting its daemon. When most nodes fall silent at once, the fault is probably near the managers, and
+/// the replacements would overload the few other nodes, so they take turns. The share and the rate are those of
+/// Kubernetes' node controller, which however stops altogether in a small cluster.
 /// </summary>
 internal sealed class EvictionBrake
 {
@@ -14,7 +15,11 @@ internal sealed class EvictionBrake
     /// <summary>The last node has its turn after this time, however many there are.</summary>
     private static readonly TimeSpan MaxDelay = TimeSpan.FromMinutes(5);
 
+    /// <summary>A node that answers probes gets two more heartbeat timeouts, but at most this.</summary>
+    private static readonly TimeSpan MaxGrace = TimeSpan.FromSeconds(30);
+
     private ClusterTime _lastTurn;
+    private TimeSpan _grace;
     private TimeSpan _interval;
 
     public bool IsOn => _interval > TimeSpan.Zero;
@@ -42,6 +47,7 @@ internal sealed class EvictionBrake
 
         bool areMost = silent >= MinSilentNodes && silent > SilentShare * total;
         bool canBeStored = view.Cluster is { FeatureLevel: >= FeatureLevels.Fourth };
+        _grace = canBeStored ? TimeSpan.FromTicks(Math.Min(MaxGrace.Ticks, 2 * recently.Ticks)) : TimeSpan.Zero;
         _interval =
             areMost && canBeStored
                 ? TimeSpan.FromTicks(Math.Min(MaxInterval.Ticks, MaxDelay.Ticks / silent))
@@ -49,14 +55,16 @@ internal sealed class EvictionBrake
     }
 
     /// <summary>Returns the next node's <see cref="NodeStatus.EvictAfter"/>.</summary>
-    public ClusterTime TakeTurn(ClusterTime now)
+    public ClusterTime TakeTurn(ClusterTime now, bool answersProbes)
     {
+        ClusterTime earliest = answersProbes ? now + _grace : now;
         if (!IsOn)
         {
-            return default;
+            return earliest > now ? earliest : default;
         }
 
-        ClusterTime next = ClusterTime.Later(_lastTurn, now) + _interval;
+        ClusterTime next = ClusterTime.Later(_lastTurn + _interval, earliest);
+        next = ClusterTime.Later(next, now + _interval);
         _lastTurn = next < now + MaxDelay ? next : now + MaxDelay;
         return _lastTurn;
     }

@@ -24,6 +24,9 @@ public sealed class NodeSupervisor(Action<string, Action<WorkingTransaction>> su
     /// </summary>
     public Volumes.VolumeSupervisor Volumes { get; private set; } = new();
 
+    /// <summary>Returns the nodes that answer the path probes of this manager's own node.</summary>
+    public Func<IEnumerable<NodeId>> ListAnsweringNodes { get; init; } = static () => [];
+
     public void LeadershipChanged(bool leads, StoreView committed, ClusterTime now)
     {
         (_liveness, _skews, Volumes) = (null, new(), new(now));
@@ -56,11 +59,12 @@ public sealed class NodeSupervisor(Action<string, Action<WorkingTransaction>> su
             if (_brake.IsOn) warn("Most nodes are silent, so their tasks are replaced one node at a time");
         }
 
+        HashSet<NodeId> answering = expired.Count > 0 ? [.. ListAnsweringNodes()] : [];
         foreach (NodeId[] silent in expired.Chunk(NodesAtOnce))
         {
             string names = string.Join(", ", silent.Select(node => committed.GetNode(node)?.Name ?? node.ToString()));
             warn($"These nodes sent no heartbeat, and are marked as down: {names}");
-            submit("liveness", tx => MarkDown(tx, silent));
+            submit("liveness", tx => MarkDown(tx, silent, answering));
         }
 
         if (_missingData.Scan(committed, now) is { Length: > 0 } claims)
@@ -68,12 +72,12 @@ public sealed class NodeSupervisor(Action<string, Action<WorkingTransaction>> su
     }
 
     /// <summary>Under heavy write load this may run late, so it checks liveness again.</summary>
-    private void MarkDown(WorkingTransaction transaction, NodeId[] silent)
+    private void MarkDown(WorkingTransaction transaction, NodeId[] silent, HashSet<NodeId> answering)
     {
         foreach (NodeId node in silent)
         {
             if (_liveness?.IsSilent(node, transaction.Now) == false) continue;
-            NodeStatusUpdates.MarkDown(transaction, node, "heartbeat failure", _brake.TakeTurn(transaction.Now));
+            NodeStatusUpdates.MarkDown(transaction, node, "heartbeat failure", _brake.TakeTurn(transaction.Now, answering.Contains(node)));
         }
     }
 

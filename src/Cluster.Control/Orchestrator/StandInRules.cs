@@ -1,4 +1,5 @@
 using Cluster.Control.Volumes;
+using Cluster.Model.Volumes;
 
 namespace Cluster.Control.Orchestrator;
 
@@ -50,10 +51,16 @@ internal static class StandInRules
                 mount is { Type: MountType.Volume or MountType.Bind, Source.Length: > 0, ReadOnly: false }
             );
 
-    /// <summary>Whether one of the task's volumes can go to another node, or has gone there.</summary>
+    /// <summary>Whether one of the task's volumes can go to another node now, or has gone there.</summary>
     private static bool MayLoseData(StoreView view, ServiceRecord service, TaskRecord task)
     {
-        if (HasCsiVolume(view.GetTemplate(task.Template)) || VolumeGroup.RecordsOf(view, task).Any())
+        // A replicated volume stays until its lease has ended, and a restart of the daemon may take nearly as long.
+        bool staysOnNode = VolumeGroup
+            .RecordsOf(view, task)
+            .All(volume =>
+                volume is { Phase: VolumePhase.Settled, LostAt.IsNone: true } && volume.NodeId == task.NodeId
+            );
+        if (HasCsiVolume(view.GetTemplate(task.Template)) || !staysOnNode)
         {
             return true;
         }

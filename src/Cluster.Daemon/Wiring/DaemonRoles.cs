@@ -86,6 +86,8 @@ internal sealed class DaemonRoles(
                 CheckImageAccessAsync = engine.CheckImageAccessAsync,
                 CheckRegistryAsync = CheckRegistryAsync,
                 UseLogins = RequestLogins.Use,
+                ListAnsweringNodes = () =>
+                    network.Paths.Peers.Where(static path => path.State == Model.Paths.PathState.Healthy).Select(static path => path.Peer),
                 ElectionTimeout = options.ElectionTimeout,
                 DnsHook = options.DnsHook,
                 LegoDirectory = Path.Combine(options.RunDirectory, "lego"),

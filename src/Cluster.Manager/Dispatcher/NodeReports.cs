@@ -27,10 +27,11 @@ internal sealed partial class NodeReports
     private readonly NodeSupervisor _supervisor;
     private readonly TimeProvider _timeProvider;
 
-    public NodeReports(ManagerEventLoop control, TimeProvider timeProvider, ILogger<NodeReports> logger)
+    public NodeReports(
+        ManagerEventLoop control, Func<IEnumerable<Model.Ids.NodeId>> listAnsweringNodes, TimeProvider timeProvider, ILogger<NodeReports> logger)
     {
         (_control, _timeProvider) = (control, timeProvider);
-        _supervisor = new NodeSupervisor(control.Core.Submit, warning => LogWarning(logger, warning));
+        _supervisor = new NodeSupervisor(control.Core.Submit, warning => LogWarning(logger, warning)) { ListAnsweringNodes = listAnsweringNodes };
     }
 
     public void LeadershipChanged(bool leads) => _supervisor.LeadershipChanged(leads, _control.Committed.Current, _control.Core.Now);

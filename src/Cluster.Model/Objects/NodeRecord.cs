@@ -192,7 +192,7 @@ public sealed record NodeStatus
     public bool HasLeft { get; init; }
 
     /// <summary>
-    /// Set if the node went down together with most others: the replacements of its tasks do not start before this time.
+    /// Set if the node still answered probes, or went down with most others: the replacements of its tasks do not start before this time.
     /// Stored since <see cref="FeatureLevels.Fourth"/>.
     /// </summary>
     public ClusterTime EvictAfter { get; init; }

@@ -77,6 +77,9 @@ internal sealed class AgentNode
 
     public bool IsRunning => _agent is { IsRunning: true };
 
+    /// <summary>The kernel answers path probes from the first start of the agent until the machine is off.</summary>
+    public bool AnswersProbes { get; private set; }
+
     public bool HasSession => _link.HasSession;
 
     public SimulatedMachine Machine => _machine;
@@ -149,6 +152,7 @@ internal sealed class AgentNode
     {
         if (_agent is null || _agent.IsRunning) return;
         Disk?.Describe();
+        AnswersProbes = true;
         _agent.Start();
         _link.Start();
     }
@@ -173,6 +177,7 @@ internal sealed class AgentNode
         if (_agent is null) return;
         Kill(losesState: false);
         _world.Trace.Line(Name, "loses power");
+        AnswersProbes = false;
         Disk?.LosePower();
         _machine.Restart();
     }

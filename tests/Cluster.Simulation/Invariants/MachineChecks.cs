@@ -93,7 +93,7 @@ internal sealed class MachineChecks(SimulationWorld world)
         world.Trace.Line(node.Name, $"container of {Short.Of(taskId)} is ended by its agent");
         if (_takenBack.Contains(taskId) || world.History.Head.GetTask(taskId) is not { } task) return;
         if (node.IsShuttingDown) return;
-        if (task.DesiredState <= TaskState.Running && node.Disk is { HasLeases: true } && node.Disk.IsUnheard)
+        if (task.AssignedState <= TaskState.Running && node.Disk is { HasLeases: true } && node.Disk.IsUnheard)
         {
             world.Counts.Add("volume: lease ends");
             return;

@@ -3,6 +3,7 @@ using Cluster.Model;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
+using Cluster.Model.Volumes;
 using Cluster.Simulation.World;
 using Cluster.Store;
 using Cluster.Store.Replication;
@@ -21,6 +22,11 @@ internal static class SilentNodeChecks
 
         foreach (Change change in batch.Changes)
         {
+            if (change is { Before: VolumeRecord former, After: VolumeRecord moved } && former.NodeId != moved.NodeId)
+            {
+                CheckFormerPrimary(state, former);
+            }
+
             if (change is { Before: TaskRecord was, After: TaskRecord { Status.State: TaskState.Running } task })
             {
                 CheckTask(world, state, was, task);
@@ -36,6 +42,18 @@ internal static class SilentNodeChecks
                 CheckNode(world, before, state, node);
             }
         }
+    }
+
+    private static void CheckFormerPrimary(StoreSnapshot state, VolumeRecord volume)
+    {
+        bool stillServes = state
+            .TasksOfNode(volume.NodeId)
+            .Any(task => task.IsStandIn && MountsOf(state, task).Any(mount => mount.Source == volume.Name));
+        BreachException.Require(
+            !stillServes,
+            Breach.StandInBroken,
+            $"v{state.Version}: {volume.Name} has a new primary, and a task keeps serving on the old one"
+        );
     }
 
     private static void CheckNode(SimulationWorld world, StoreSnapshot before, StoreSnapshot state, NodeRecord node)
@@ -83,11 +101,9 @@ internal static class SilentNodeChecks
         if (task.IsStandIn && !was.IsStandIn)
         {
             world.Counts.Add("silent node: task keeps serving");
-            bool isFenced = MountsOf(state, task)
-                .Any(mount => state.FindVolume(task.NodeId, mount.Source) is { HasCopies: true });
-            Require(isSilent && !isFenced && !service.Spec.Mode.IsJob(), "must not keep serving");
-            bool isEarly =
-                node!.Status.EvictAfter > state.Time && IsSettled(service) && service.Meta.Version < state.Version;
+            Require(isSilent && !service.Spec.Mode.IsJob(), "must not keep serving");
+            bool mayWait = IsSettled(service) && service.Meta.Version < state.Version && !VolumesOf(state, task).Any();
+            bool isEarly = node!.Status.EvictAfter > state.Time && mayWait;
             bool starts = others.Any(other =>
                 other.Meta.CreatedVersion == state.Version && other.DesiredState == TaskState.Running
             );
@@ -130,6 +146,9 @@ internal static class SilentNodeChecks
 
     private static bool IsSettled(ServiceRecord service) =>
         service.Update is null or { IsGoingOn: false, IsPaused: false };
+
+    private static IEnumerable<VolumeRecord> VolumesOf(StoreSnapshot state, TaskRecord task) =>
+        Control.Volumes.VolumeGroup.RecordsOf(state, task);
 
     private static ValueList<Mount> MountsOf(StoreSnapshot state, TaskRecord task) =>
         state.GetTemplate(task.Template)!.Container.Mounts;

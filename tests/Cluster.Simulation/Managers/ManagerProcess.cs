@@ -38,7 +38,10 @@ internal sealed class ManagerProcess
                 world.Counts.Add($"leader: {actor}");
                 Control.Core.Submit(actor, command);
             },
-            warning => world.Trace.Line(Name, warning));
+            warning => world.Trace.Line(Name, warning))
+        {
+            ListAnsweringNodes = () => world.Agents.Where(static node => node.AnswersProbes).Select(static node => node.Id),
+        };
         Problems = world.HasProblemLoop ? new ProblemDriver(world, this) : null;
         _membersTick = TickMembers;
         _sessionTick = TickSessions;

@@ -47,6 +47,22 @@ public sealed class QuorumLossTests
         Assert.Equal(started, _primary.Machine.Starts.Keys);
     }
 
+    [Fact]
+    public void The_same_container_runs_through_a_restart_of_the_daemon_that_outlasts_its_heartbeats()
+    {
+        Start(seed: 1);
+        TaskId[] started = [.. _primary.Machine.Starts.Keys];
+
+        _primary.Kill(losesState: false);
+        _cluster.RunUntil(() => _cluster.State.GetNode(_primary.Id)!.Status.State == NodeState.Down);
+        _cluster.RunFor(TimeSpan.FromSeconds(2));
+        _primary.Start();
+        _cluster.RunFor(TimeSpan.FromMinutes(2));
+
+        Assert.Same(_primary, Writer);
+        Assert.Equal(started, _primary.Machine.Starts.Keys);
+    }
+
     [Theory]
     [InlineData("requests")]
     [InlineData("promises")]

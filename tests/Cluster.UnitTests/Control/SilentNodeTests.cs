@@ -221,6 +221,69 @@ public sealed class SilentNodeTests
             task.StartAfter.IsNone ? 0 : (task.StartAfter - ControlScene.Start).TotalSeconds - 20;
     }
 
+    [Theory]
+    [InlineData(true, 30)]
+    [InlineData(false, 0)]
+    public void Waits_for_a_node_that_still_answers_probes(bool answers, int delaySeconds)
+    {
+        Start();
+        NodeId other = _scene.AddNode("w2");
+        NodeSupervisor supervisor = new((_, change) => _scene.Change(change), _ => { })
+        {
+            ListAnsweringNodes = () => answers ? [_node] : [],
+        };
+        supervisor.LeadershipChanged(leads: true, _scene.State, _scene.Now);
+        while (_scene.State.GetNode(_node)!.Status.State != NodeState.Down)
+        {
+            _scene.Advance(TimeSpan.FromSeconds(1));
+            supervisor.Take([new(other, 1, TimeSpan.FromSeconds(5), default, null)], _scene.State, _scene.Now);
+            supervisor.Tick(_scene.State, _scene.Now);
+        }
+
+        _scene.Settle();
+        for (int second = 0; second < delaySeconds; second++)
+        {
+            Assert.Equal(TaskState.Ready, Current.DesiredState);
+            _scene.Advance(TimeSpan.FromSeconds(1));
+        }
+
+        Assert.Equal((other, TaskState.Running), (Current.NodeId, Current.DesiredState));
+    }
+
+    [Fact]
+    public void The_first_node_that_returns_does_not_get_the_tasks_of_those_that_follow()
+    {
+        NodeId[] nodes = [_node, _scene.AddNode("w2"), _scene.AddNode("w3")];
+        _scene.AddNode("m1");
+        _web = _scene.AddService("web", 3, static spec =>
+            spec with
+            {
+                Placement = new() { Constraints = ["node.hostname!=m1"] },
+            }
+        );
+        _scene.AgentsObey();
+        TaskRecord[] before = [.. _scene.CurrentOf(_web)];
+        Array.ForEach(nodes, node => _scene.SetState(node, NodeState.Down));
+        _scene.Advance(TimeSpan.FromMinutes(1));
+
+        foreach (NodeId node in nodes[..2])
+        {
+            _scene.SetState(node, NodeState.Ready);
+            _scene.AgentsObey();
+            _scene.Advance(TimeSpan.FromSeconds(7));
+        }
+
+        _scene.AgentsObey();
+        IEnumerable<TaskId> kept = before.Where(task => task.NodeId != nodes[2]).Select(static task => task.Id);
+        IEnumerable<TaskId> ready = _scene.CurrentOf(_web).Where(static task => task.IsReady).Select(task => task.Id);
+        Assert.Equal(kept.Order(), ready.Order());
+
+        // The third node stays down.
+        _scene.Advance(TimeSpan.FromSeconds(6));
+        _scene.AgentsObey();
+        Assert.Equal(3, Running);
+    }
+
     private static ServiceSpec WithVolume(ServiceSpec spec) =>
         spec with
         {

@@ -73,6 +73,8 @@ internal sealed class Visitors(SiteClient client, FaultyLab lab, Fault fault)
         long sent = TimeProvider.System.GetTimestamp();
         (string status, _) = await client.GetAsync(BenchmarkLab.AddressOf(host), port, fault.Page, ct);
         _visits.Enqueue(new(sent, TimeProvider.System.GetTimestamp(), HasFailed: status != "200"));
+        if (status != "200" && fault == BusyMachine.Row)
+            await Console.Error.WriteLineAsync($"{TimeProvider.System.GetUtcNow():O} {host}:{port}: {status}");
     }
 
     private async Task CheckAsync(string host, CancellationToken ct)

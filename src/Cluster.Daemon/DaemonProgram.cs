@@ -112,6 +112,7 @@ internal static partial class DaemonProgram
             Path.Combine(options.RunDirectory, "proxy"), Environment.ProcessPath!, time,
             loggers.CreateLogger<ProxySupervisor>()) { AccessLogDirectory = Path.Combine(options.StateDirectory, "agent", "route-logs") };
         network.Proxy = proxy;
+        proxy.EjectionsChanged += network.UseEjectedTasks;
         HeapTrimmer heap = new(time);
         using StandaloneContainers containers = new(new StandaloneOptions
         {

@@ -18,6 +18,9 @@ public sealed partial class NetworkDriver
     /// <summary>Sets the tasks of this node that can take connections, which its peers learn. Thread-safe.</summary>
     public void UseReadyTasks(IReadOnlyList<TaskId> tasks) => _paths.UseReadyTasks(tasks);
 
+    /// <summary>Sets the tasks that the proxy has ejected, which other traffic then avoids too. Thread-safe.</summary>
+    public void UseEjectedTasks(IReadOnlyList<TaskId> tasks) => _paths.UseEjectedTasks(tasks);
+
     /// <summary>Probes, and applies the results, until cancelled.</summary>
     internal Task FollowPathsAsync(CancellationToken ct) =>
         Steps.RunTogetherAsync([stop => _paths.RunAsync(_options.TimeProvider, stop), ApplyVerdictsAsync], ct);

@@ -71,6 +71,13 @@ public sealed partial class NodeInsight(string directory, InsightSources sources
         }
     }
 
+    private static NodeAnswer ForProblems(FigureSample? present, NodePaths paths) => new()
+    {
+        Present = present,
+        Paths = PathReport.Of(paths).ToProto(),
+        EjectedTaskIds = { paths.EjectedTasks.Take(NodePaths.MaxReportedEjections).Select(static task => task.ToString()) },
+    };
+
     internal async Task<NodeAnswer> AnswerAsync(NodeQuestion question, CancellationToken ct)
     {
         try
@@ -79,8 +86,7 @@ public sealed partial class NodeInsight(string directory, InsightSources sources
             {
                 { Series: { Steps: > 0 and <= MaxSteps, StepSeconds: > 0 and <= 86400 } series } =>
                     await SeriesAsync(series, ct),
-                { Present: not null, ForProblems: true } =>
-                    new NodeAnswer { Present = await _forProblems.ReadAsync(ct), Paths = PathReport.Of(ReadPaths()).ToProto() },
+                { Present: not null, ForProblems: true } => ForProblems(await _forProblems.ReadAsync(ct), ReadPaths()),
                 { Paths: not null } => new NodeAnswer { Paths = PathReport.Of(ReadPaths()).ToProto() },
                 { Present: { } asked } => await PresentAsync(withTasks: asked.TasksOf.Length > 0, ct),
                 { Timelines: { } asked } => TimelinesOf(asked.TaskIds),

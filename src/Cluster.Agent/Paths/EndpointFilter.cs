@@ -8,6 +8,9 @@ internal enum TaskReach
     Good,
     Unknown,
 
+    /// <summary>The path works, but the node's proxy has found that the task hangs or gives gateway errors.</summary>
+    Ejected,
+
     /// <summary>The task's node has had no news from the managers for long, so the task may not find the services that it calls.</summary>
     Outdated,
     Lossy,
@@ -57,7 +60,7 @@ internal static class EndpointFilter
                 .. service.Where(task => task.TakesConnections == hasConnections).Select(reachOf),
             ]);
             foreach (TaskEndpoint task in service)
-                decided[task.Id] = reachOf(task) <= worst ? task : Eject(task);
+                decided[task.Id] = reachOf(task) <= worst ? task : Avoid(task, reachOf(task));
             if (service.Min(reachOf) is TaskReach.Lossy or TaskReach.SmallPacketsOnly or TaskReach.Unreachable)
                 cutOff.Add(service.Key);
         }
@@ -78,18 +81,15 @@ internal static class EndpointFilter
     {
         if (task.Absence != EndpointAbsence.ServesIfReachable)
             return task;
-        return task with
-        {
-            TakesConnections =
-                reachOf(task) is TaskReach.Good or TaskReach.Outdated or TaskReach.Lossy or TaskReach.Recovering,
-        };
+        return task with { TakesConnections = reachOf(task) is <= TaskReach.Recovering and not TaskReach.Unknown };
     }
 
-    private static TaskEndpoint Eject(TaskEndpoint task) =>
+    /// <summary>The proxy keeps a task that it has ejected, because only it can find out when the task works again.</summary>
+    private static TaskEndpoint Avoid(TaskEndpoint task, TaskReach reach) =>
         task with
         {
             TakesConnections = false,
-            IsOnlyRouted = false,
+            IsOnlyRouted = reach == TaskReach.Ejected,
         };
 
     /// <summary>

@@ -52,6 +52,9 @@ public sealed class PathMonitor(ulong token, PathSender send)
             },
         ];
 
+    /// <summary>The tasks that the node's proxy has ejected.</summary>
+    public IReadOnlySet<TaskId> EjectedTasks { get; set; } = ReadOnlySet<TaskId>.Empty;
+
     /// <summary>Takes the broken paths of an earlier process. They stay avoided until probes show that they work.</summary>
     public void Inherit(IReadOnlyDictionary<PathKey, PathState> broken) => _inherited = broken;
 
@@ -155,6 +158,18 @@ public sealed class PathMonitor(ulong token, PathSender send)
     /// <summary>Returns the managers' table without the tasks to avoid, and the services that the node is cut off from.</summary>
     public (NetworkTable Table, ValueList<ServiceId> CutOff) Decide() => EndpointFilter.Apply(_table, ReachOf);
 
+    /// <summary>Whether most services with a route or a published port are among those that the node is cut off from.</summary>
+    public bool MissesMostSites(ValueList<ServiceId> cutOff)
+    {
+        if (cutOff.IsEmpty)
+            return false;
+        HashSet<ServiceId> sites =
+        [
+            .. _table.Tasks.Where(EndpointFilter.IsCandidate).Where(IsBehindMesh).Select(static task => task.ServiceId),
+        ];
+        return 2 * cutOff.Count(sites.Contains) > sites.Count;
+    }
+
     /// <summary>
     /// Whether a route forwards only to tasks that their nodes report as failed. If that lasts, the table may be out of date.
     /// </summary>
@@ -170,6 +185,9 @@ public sealed class PathMonitor(ulong token, PathSender send)
     /// <summary>Reports do not list standalone containers.</summary>
     private static bool IsReported(TaskEndpoint task) => !task.IsStandalone;
 
+    private static bool IsBehindMesh(TaskEndpoint task) =>
+        task.Addresses.Any(static address => address.NetworkId == NetworkRecord.IngressId);
+
     private bool ReportOwnTasks()
     {
         if (_ready is null)
@@ -177,10 +195,7 @@ public sealed class PathMonitor(ulong token, PathSender send)
         if (!_isMeshBlocked)
             return _own.Use(_ready);
 
-        IEnumerable<TaskId> behindMesh =
-            from task in _table.Tasks
-            where task.Addresses.Any(static address => address.NetworkId == NetworkRecord.IngressId)
-            select task.Id;
+        IEnumerable<TaskId> behindMesh = _table.Tasks.Where(IsBehindMesh).Select(static task => task.Id);
         return _own.Use([.. _ready.Except(behindMesh)]);
     }
 
@@ -201,6 +216,12 @@ public sealed class PathMonitor(ulong token, PathSender send)
     }
 
     private TaskReach ReachOf(TaskEndpoint task)
+    {
+        TaskReach probed = ProbedReachOf(task);
+        return probed <= TaskReach.Unknown && EjectedTasks.Contains(task.Id) ? TaskReach.Ejected : probed;
+    }
+
+    private TaskReach ProbedReachOf(TaskEndpoint task)
     {
         if (task.NodeAddress == _table.NodeAddress)
             return IsReported(task) && _own.HasFailed(task.Id) ? TaskReach.Failed : TaskReach.Good;

@@ -20,6 +20,13 @@ public static class PathReportCodec
             MeshObstacle = proto.MeshObstacle.Length > 0 ? proto.MeshObstacle : null,
         };
 
+    /// <summary>Reads the ids of ejected tasks, and leaves out what is no id.</summary>
+    public static ValueList<TaskId> ToTaskIds(IEnumerable<string> ids) =>
+        [
+            .. ids.Select(static id => TaskId.TryParse(id, out TaskId task) ? task : default)
+                .Where(static task => !task.IsNone),
+        ];
+
     private static V1.ReportedPath Encode(PeerPath path) =>
         new()
         {

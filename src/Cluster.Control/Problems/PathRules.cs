@@ -109,8 +109,15 @@ internal static class PathRules
             .GroupBy(static verdict => (verdict.State, verdict.IsFlapping, verdict.IsOfEncryptedNetworks))
             .MaxBy(static alike => (alike.Count(), alike.Key))!
             .First();
-        bool isCutOff = paths.Any(path => situation.Signals.Paths.ReportOf(path.From)!.IsCutOff);
-        string effect = isCutOff ? "; some node has no healthy path to a service" : "";
+        NodeId[] cutOff =
+        [
+            .. paths
+                .Select(static path => path.From)
+                .Distinct()
+                .Where(node => situation.Signals.Paths.ReportOf(node)!.IsCutOff),
+        ];
+        bool isCutOff = cutOff.Length > 0;
+        string effect = isCutOff ? $"; some service has no healthy path from {NamesOf(situation, cutOff)}" : "";
         ProblemSubject subject = symptom.Problem.Subject;
         string command = subject == Network ? "cluster doctor --all" : $"cluster doctor {subject.Name}";
         TimeSpan[] graces =

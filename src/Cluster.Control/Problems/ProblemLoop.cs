@@ -114,6 +114,7 @@ public sealed class ProblemLoop(StoreView start)
             .. OfServices(ReplicaRules.Find),
             .. OfServices(JobRules.FindOverdue),
             .. OfServices(RequestRules.Find),
+            .. OfServices(RequestRules.FindFailingTask),
             .. DeployRules.FindOperations(situation),
             .. DeployRules.FindGitFailures(situation),
         ];

@@ -27,6 +27,9 @@ public sealed class ProblemSignals
     /// <summary>What the nodes have said about their data paths in the last round.</summary>
     internal PathSurvey Paths { get; private set; } = PathSurvey.Empty;
 
+    /// <summary>The tasks that some node's proxy had ejected in the last round, in order. Null before the first.</summary>
+    internal ILookup<ServiceId, TaskId>? EjectedTasks { get; private set; }
+
     /// <summary>The time between two rounds of questions to the nodes.</summary>
     public TimeSpan RoundPeriod { get; set; }
 
@@ -53,6 +56,13 @@ public sealed class ProblemSignals
             where sample.Paths is not null
             select (sample.Node, sample.Paths!)
         );
+        EjectedTasks = samples
+            .SelectMany(static sample => sample.EjectedTasks)
+            .Distinct()
+            .Order()
+            .Select(view.GetTask)
+            .OfType<TaskRecord>()
+            .ToLookup(static task => task.ServiceId, static task => task.Id);
         if (FirstRoundAt.IsNone && samples.Count > 0)
         {
             FirstRoundAt = now;
@@ -110,6 +120,9 @@ public sealed record NodeSample(NodeId Node, double DiskShare, double CpuShare, 
 {
     /// <summary>Null if the node's version probes no paths.</summary>
     public PathReport? Paths { get; init; }
+
+    /// <summary>The tasks that its proxy has ejected.</summary>
+    public IReadOnlyList<TaskId> EjectedTasks { get; init; } = [];
 }
 
 /// <param name="Service">The service's name.</param>

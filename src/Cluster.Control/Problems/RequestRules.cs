@@ -1,3 +1,4 @@
+using Cluster.Model.Naming;
 using Cluster.Model.Problems;
 using Cluster.Model.Routes;
 
@@ -71,6 +72,36 @@ internal static class RequestRules
             $"{(isCritical ? "many" : "some")} of its latest requests got status 5xx or timed out; "
             + "'cluster route logs --status 5xx' shows who failed them, and --status 499 the clients that gave up";
         return Describe(situation, facts, reason).Critical(isCritical);
+    }
+
+    /// <summary>Routes hide the failures of an ejected task, so their counters do not show that a replica is lost.</summary>
+    public static Symptom? FindFailingTask(Situation situation, ServiceFacts facts)
+    {
+        ServiceRecord service = facts.Service;
+        if (situation.Signals.EjectedTasks is not { } ejected)
+        {
+            return Symptom.Keep(situation.Known(ProblemKinds.FailingTask, service.Id));
+        }
+
+        TaskRecord? task = ejected[service.Id]
+            .Select(situation.View.GetTask)
+            .FirstOrDefault(static one => one?.IsReady == true);
+        if (task is null || situation.View.Cluster is not { FeatureLevel: >= FeatureLevels.Fourth })
+        {
+            return null;
+        }
+
+        string name = TaskName.Short(service.Spec.Name, task.Slot, task.SlotNode);
+        string reason =
+            "it hangs or gives gateway errors while other replicas respond, so nodes that have noticed this avoid it; "
+            + $"only a health check or 'cluster task kill {task.Id}' replaces it";
+        return Symptom
+            .Of(ProblemKinds.FailingTask, service)
+            .Says($"task {name} fails requests", reason, $"cluster service logs --tail 50 {task.Id}") with
+        {
+            Grace = Sustained,
+            Causes = [facts.IdOf(ProblemKinds.FailingRequests)],
+        };
     }
 
     /// <summary>A new leader that sees no failure of a quiet site may just have seen no request yet.</summary>

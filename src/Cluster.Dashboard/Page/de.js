@@ -237,6 +237,7 @@ export default {
   'crash loop': 'Absturzschleife',
   'out of memory': 'Speichermangel',
   'requests fail': 'Anfragen schlagen fehl',
+  'failing task': 'fehlerhafter Task',
   'deployment failed': 'Deployment fehlgeschlagen',
   'overdue': 'überfällig',
   'restore drill failed': 'Wiederherstellungstest fehlgeschlagen',

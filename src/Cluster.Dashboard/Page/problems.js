@@ -15,6 +15,7 @@ const kinds = {
   'crash-loop': t('crash loop'),
   'out-of-memory': t('out of memory'),
   'failing-requests': t('requests fail'),
+  'failing-task': t('failing task'),
   'deploy-failed': t('deployment failed'),
   'git-sync-failed': t('sync failed'),
   'job-failed': t('failed'),

@@ -120,7 +120,14 @@ internal sealed class NodeSampler(NodeQuestions questions, Observed<StoreSnapsho
         {
             if (Read(node.Id, answer.Present) is { } sample)
             {
-                samples.Add(sample with { Paths = answer.Paths?.ToModel() });
+                IEnumerable<string> ejected = answer.EjectedTaskIds.Take(Model.Paths.NodePaths.MaxReportedEjections);
+                samples.Add(
+                    sample with
+                    {
+                        Paths = answer.Paths?.ToModel(),
+                        EjectedTasks = PathReportCodec.ToTaskIds(ejected),
+                    }
+                );
             }
         }
     }

@@ -5,11 +5,20 @@ namespace Cluster.Model.Paths;
 /// <param name="CutOffServices">Services that have ready tasks, all of them behind broken paths.</param>
 public sealed record NodePaths(ValueList<PeerPath> Peers, ValueList<ServiceId> CutOffServices)
 {
+    /// <summary>The managers hear of at most this many <see cref="EjectedTasks"/>.</summary>
+    public const int MaxReportedEjections = 64;
+
     /// <summary>The paths of a node that probes nothing.</summary>
     public static readonly NodePaths None = new([], []);
 
     /// <summary>Whether a route forwards only to tasks that their nodes report as failed or gone.</summary>
     public bool RoutesToFailedTasks { get; init; }
+
+    /// <summary>Whether most services with a route or a published port are among <see cref="CutOffServices"/>.</summary>
+    public bool MissesMostSites { get; init; }
+
+    /// <summary>The tasks that the node's proxy has ejected, because they hang or give gateway errors.</summary>
+    public ValueList<TaskId> EjectedTasks { get; init; } = [];
 
     /// <summary>Names the firewall that drops the mesh's traffic to the node's tasks, and the fix. Probes pass it.</summary>
     public string? MeshObstacle { get; init; }

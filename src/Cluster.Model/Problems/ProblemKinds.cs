@@ -17,6 +17,7 @@ public static class ProblemKinds
     public const string CrashLoop = "crash-loop";
     public const string OutOfMemory = "out-of-memory";
     public const string FailingRequests = "failing-requests";
+    public const string FailingTask = "failing-task";
     public const string DeployFailed = "deploy-failed";
     public const string GitSyncFailed = "git-sync-failed";
     public const string JobFailed = "job-failed";
@@ -42,6 +43,7 @@ public static class ProblemKinds
         CrashLoop,
         OutOfMemory,
         FailingRequests,
+        FailingTask,
         DeployFailed,
         GitSyncFailed,
         JobFailed,

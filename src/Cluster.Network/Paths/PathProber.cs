@@ -33,6 +33,7 @@ internal sealed partial class PathProber : IDisposable
     private HashSet<NodeId> _avoided = [];
     private ValueList<ServiceId> _cutOff;
     private bool _routesToFailedTasks;
+    private bool _missesMostSites;
     private string? _meshObstacle;
     private long _ejections;
 
@@ -55,7 +56,9 @@ internal sealed partial class PathProber : IDisposable
                 return new NodePaths(_monitor.Peers, _cutOff)
                 {
                     RoutesToFailedTasks = _routesToFailedTasks,
+                    MissesMostSites = _missesMostSites,
                     MeshObstacle = _meshObstacle,
+                    EjectedTasks = [.. _monitor.EjectedTasks.Order()],
                 };
         }
     }
@@ -74,6 +77,13 @@ internal sealed partial class PathProber : IDisposable
             if (_monitor.UseReadyTasks(tasks))
                 _news.Writer.TryWrite(true);
         }
+    }
+
+    public void UseEjectedTasks(IReadOnlyCollection<TaskId> tasks)
+    {
+        lock (_lock)
+            _monitor.EjectedTasks = tasks.ToHashSet();
+        _news.Writer.TryWrite(true);
     }
 
     /// <summary>Takes the <see cref="NodePaths.MeshObstacle"/>.</summary>
@@ -109,6 +119,7 @@ internal sealed partial class PathProber : IDisposable
         {
             (NetworkTable table, _cutOff) = _monitor.Decide();
             _routesToFailedTasks = _monitor.RoutesToFailedTasks(table);
+            _missesMostSites = _monitor.MissesMostSites(_cutOff);
             return table;
         }
     }

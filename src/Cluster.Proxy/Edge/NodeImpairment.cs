@@ -5,7 +5,8 @@ namespace Cluster.Proxy.Edge;
 
 /// <summary>
 /// What keeps a node from serving, and the rule that compares it with a peer. A node fails only for a peer that is not
-/// isolated, and a stale one only for a peer that is not stale either. So not all nodes can fail. Pure.
+/// isolated, a stale one only for a peer that is not stale either, and one that misses most sites only for a peer that
+/// is not impaired at all. So not all nodes can fail. Pure.
 /// </summary>
 /// <param name="Paths">What clusterd has reported last.</param>
 /// <param name="HasDaemon">Whether clusterd still reports. Otherwise paths and tasks may be out of date.</param>
@@ -24,12 +25,17 @@ internal sealed record NodeImpairment(V1.ProxyPaths Paths, bool HasDaemon, IRead
     /// <summary>A service is impaired if one of this many tasks fails.</summary>
     private const int FailingOneIn = 4;
 
-    public bool IsImpaired => IsIsolated || FailingTasks.Count > 0;
+    public bool IsImpaired => IsIsolated || MissesMostSites || FailingTasks.Count > 0;
+
+    /// <summary>Whether nothing can make this node fail for a peer.</summary>
+    public bool ReachesAllServices => !MayBeStale && !Paths.HasCutOffServices;
 
     /// <summary>Whether the node may have missed a deployment, for lack of its daemon or of the managers.</summary>
     public bool MayBeStale => !HasDaemon || Paths.RoutesToFailedTasks;
 
     private bool IsIsolated => HasDaemon && Paths.BrokenPercent > Half && Paths.HasCutOffServices;
+
+    private bool MissesMostSites => HasDaemon && Paths.MissesMostSites;
 
     public static V1.ProxyPaths Summarize(NodePaths paths)
     {
@@ -41,6 +47,7 @@ internal sealed record NodeImpairment(V1.ProxyPaths Paths, bool HasDaemon, IRead
             BrokenPercent = isBlocked ? 100 : 100 * broken / Math.Max(peers.Length, 1),
             HasCutOffServices = isBlocked || !paths.CutOffServices.IsEmpty,
             BlockedByFirewall = isBlocked,
+            MissesMostSites = paths.MissesMostSites,
             RoutesToFailedTasks = paths.RoutesToFailedTasks,
             Peers =
             {
@@ -84,14 +91,14 @@ internal sealed record NodeImpairment(V1.ProxyPaths Paths, bool HasDaemon, IRead
             return $"{cause}, and the node still uses tasks that were replaced";
         }
 
-        if (!IsIsolated || Paths.BrokenPercent - peer.BrokenPercent < MinDifference)
+        if (IsIsolated && Paths.BrokenPercent - peer.BrokenPercent >= MinDifference)
         {
-            return null;
+            return Paths.BlockedByFirewall
+                ? "a firewall of the node drops the traffic of containers"
+                : "the node cannot reach the tasks of most other nodes";
         }
 
-        return Paths.BlockedByFirewall
-            ? "a firewall of the node drops the traffic of containers"
-            : "the node cannot reach the tasks of most other nodes";
+        return MissesMostSites && peer.ReachesAllServices ? "the node cannot reach the tasks of most sites" : null;
     }
 
     private static IEnumerable<string> FailingTasksOf(LiveRoute route)
@@ -112,4 +119,8 @@ internal sealed record NodeImpairment(V1.ProxyPaths Paths, bool HasDaemon, IRead
 /// <summary>What a peer that has a daemon, and whose health port responds with 200, says about itself.</summary>
 /// <param name="BrokenPercent">The share of its paths that are broken.</param>
 /// <param name="HasReplacedTask">See <see cref="NodeImpairment.HasReplacedAny"/>.</param>
-internal sealed record PeerReport(int BrokenPercent, bool HasReplacedTask);
+internal sealed record PeerReport(int BrokenPercent, bool HasReplacedTask)
+{
+    /// <inheritdoc cref="NodeImpairment.ReachesAllServices"/>
+    public bool ReachesAllServices { get; init; }
+}

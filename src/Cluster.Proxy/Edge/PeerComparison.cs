@@ -17,6 +17,7 @@ internal sealed class PeerComparison(TimeProvider time) : IAsyncDisposable
     private const string FailingTasksHeader = "Cluster-Failing-Tasks";
     private const string BrokenPathsHeader = "Cluster-Broken-Paths";
     private const string ReplacedHeader = "Cluster-Task-Replaced";
+    private const string ReachesAllHeader = "Cluster-Reaches-All-Services";
     private const int PeersPerRound = 3;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
@@ -71,6 +72,11 @@ internal sealed class PeerComparison(TimeProvider time) : IAsyncDisposable
         }
 
         context.Response.Headers[BrokenPathsHeader] = own.Paths.BrokenPercent.ToString(CultureInfo.InvariantCulture);
+        if (own.ReachesAllServices)
+        {
+            context.Response.Headers[ReachesAllHeader] = "true";
+        }
+
         string[] failing = context.Request.Headers.GetCommaSeparatedValues(FailingTasksHeader);
         if (!own.MayBeStale && NodeImpairment.HasReplacedAny(map, failing))
         {
@@ -88,9 +94,15 @@ internal sealed class PeerComparison(TimeProvider time) : IAsyncDisposable
     {
         response.Headers.NonValidated.TryGetValues(BrokenPathsHeader, out HeaderStringValues text);
         bool hasReport = int.TryParse(text.ToString(), NumberStyles.None, CultureInfo.InvariantCulture, out int broken);
-        return hasReport && response.StatusCode == HttpStatusCode.OK
-            ? new(broken, response.Headers.Contains(ReplacedHeader))
-            : null;
+        if (!hasReport || response.StatusCode != HttpStatusCode.OK)
+        {
+            return null;
+        }
+
+        return new(broken, response.Headers.Contains(ReplacedHeader))
+        {
+            ReachesAllServices = response.Headers.Contains(ReachesAllHeader),
+        };
     }
 
     private bool IsFresh(long askedAt) => time.GetElapsedTime(askedAt) < MaxAge;

@@ -76,6 +76,7 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
             Challenge = _secrets.Challenges.LastOrDefault()?.Token ?? "",
             Challenges = { _secrets.Challenges.Select(static challenge => challenge.Token) },
             AccessLogError = _accessLog.Error,
+            EjectedTaskIds = { _pools.Values.SelectMany(static pool => pool.EjectedTaskIds) },
             Counters = { request.ReadCounters ? _pools.Values.SelectMany(static pool => pool.ReadCounters()) : [] },
         };
         _health.Update(new(request.Stopping, IsDrained: !_assigned.DrainedNodes.IsEmpty, HasSecrets: _contents.Count > 0), map, _servers.Keys);

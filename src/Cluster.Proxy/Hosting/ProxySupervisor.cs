@@ -49,6 +49,9 @@ public sealed partial class ProxySupervisor(string directory, string program, Ti
 
     public event Action? RequestWaits;
 
+    /// <summary>Raised with all ejected tasks when they change. A handler must not block.</summary>
+    public event Action<IReadOnlyList<Model.Ids.TaskId>>? EjectionsChanged;
+
     public V1.ProxyStatus Status => _status;
 
     public string AccessLogDirectory { get; init; } = Path.Combine(directory, "route-logs");
@@ -307,6 +310,7 @@ public sealed partial class ProxySupervisor(string directory, string program, Ti
     private void Report(V1.ProxyStatus status)
     {
         foreach (string problem in status.Problems.Except(_status.Problems)) LogProblem(logger, problem);
+        if (!status.EjectedTaskIds.Equals(_status.EjectedTaskIds)) EjectionsChanged?.Invoke(PathReportCodec.ToTaskIds(status.EjectedTaskIds));
         _status = status;
     }
 

@@ -36,6 +36,10 @@ internal sealed class TaskPool(string service, TimeProvider time)
 
     public IReadOnlyList<Backend> Tasks => _tasks;
 
+    /// <summary>Without external servers.</summary>
+    public IEnumerable<string> EjectedTaskIds =>
+        _tasks.Where(static task => task is { History.IsEjected: true, External: null }).Select(static task => task.Id);
+
     public bool IsEmpty => _tasks.Length == 0;
 
     public int Count => _tasks.Length;

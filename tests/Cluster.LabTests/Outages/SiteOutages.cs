@@ -10,7 +10,7 @@ using Xunit;
 namespace Cluster.LabTests.Outages;
 
 /// <summary>
-/// Takes a site through four faults. Its store runs on the only manager, and each of two workers runs a task of web
+/// Takes a site through five faults. Its store runs on the only manager, and each of two workers runs a task of web
 /// and one of api. The benchmark <c>outages</c> measures how long requests fail.
 /// </summary>
 internal sealed class SiteOutages(Lab lab, SiteClient client, CancellationToken ct)
@@ -55,6 +55,7 @@ internal sealed class SiteOutages(Lab lab, SiteClient client, CancellationToken 
 
         await site.BlockPathAsync(isEncrypted ? "4790-4792" : "4789");
         await site.CloseFirewallAsync();
+        await site.FreezeTaskAsync();
         await site.CrashWithoutQuorumAsync();
         await site.CutPowerAsync();
 
@@ -71,16 +72,12 @@ internal sealed class SiteOutages(Lab lab, SiteClient client, CancellationToken 
         await HasHealthAsync("w2", "503");
         await HasHealthAsync("m1", "200");
         await HasHealthAsync("w1", "200");
-        await ReportsBrokenPathAsync("w2", ports.Split('-')[0]);
+        await ReportsAsync("broken-path", "w2", ports.Split('-')[0]);
 
         (await lab.RunAsync(SwitchFilter.Removal, ct)).OrThrow();
         await HasHealthAsync("w2", "200");
         await ServesAsync(SiteTiers.Page, lab.Hosts);
-        await UntilAsync("m1 sends requests to w2 again", async () =>
-        {
-            (string status, string host) = await GetAsync("m1", SiteClient.PublishedPort, SiteTiers.HostnamePage);
-            return host == "w2" ? null : $"{status} {host}";
-        });
+        await ReachesAsync("m1", "w2");
     }
 
     private async Task CloseFirewallAsync()
@@ -89,11 +86,24 @@ internal sealed class SiteOutages(Lab lab, SiteClient client, CancellationToken 
         (await lab.ExecuteAsync("w1", ["nft", rules], ct)).OrThrow();
         await ServesAsync(SiteTiers.Page, ["m1", "w2"]);
         await HasHealthAsync("w1", "503");
-        await ReportsBrokenPathAsync("w1", "table inet closed");
+        await ReportsAsync("broken-path", "w1", "table inet closed");
 
         (await lab.ExecuteAsync("w1", ["nft", "delete table inet closed"], ct)).OrThrow();
         await HasHealthAsync("w1", "200");
         await ServesAsync(SiteTiers.Page, lab.Hosts);
+    }
+
+    /// <summary>Only the proxies can notice this, because web has no check. The published port must follow them.</summary>
+    private async Task FreezeTaskAsync()
+    {
+        ContainerRow frozen = await FindContainerAsync("web", "w2");
+        await SignalAsync(frozen, "STOP");
+        await ServesAsync(SiteTiers.Page, lab.Hosts);
+        await ReportsAsync("failing-task", frozen.Id);
+
+        await SignalAsync(frozen, "CONT");
+        foreach (string host in lab.Hosts)
+            await ReachesAsync(host, "w2");
     }
 
     private async Task CrashWithoutQuorumAsync()
@@ -111,6 +121,8 @@ internal sealed class SiteOutages(Lab lab, SiteClient client, CancellationToken 
         await SignalAsync(other, "STOP");
         await RespondsAsync("w1", SiteClient.PublishedPort, SiteTiers.Page, "200");
         await SignalAsync(other, "CONT");
+        string log = (await lab.RunAsync(["logs", "w2", "-n+1"], ct)).OrThrow().Output;
+        Assert.Contains($"task {crashing.Id} is restarted without a leader", log, StringComparison.Ordinal);
 
         await lab.StartAsync("m1", ct);
         await ServesAsync(SiteTiers.Page, lab.Hosts);
@@ -157,6 +169,13 @@ internal sealed class SiteOutages(Lab lab, SiteClient client, CancellationToken 
             return null;
         });
 
+    private Task ReachesAsync(string entry, string server) =>
+        UntilAsync($"the published port of {entry} forwards to {server} again", async () =>
+        {
+            (string status, string host) = await GetAsync(entry, SiteClient.PublishedPort, SiteTiers.HostnamePage);
+            return host == server ? null : $"{status} {host}";
+        });
+
     private Task HasHealthAsync(string host, string expected) =>
         RespondsAsync(host, SiteClient.HealthPort, "/", expected);
 
@@ -167,13 +186,13 @@ internal sealed class SiteOutages(Lab lab, SiteClient client, CancellationToken 
             return status == expected ? null : $"{status} {body}";
         });
 
-    private Task ReportsBrokenPathAsync(params string[] words) =>
-        UntilAsync($"status reports a broken path with {string.Join(" and ", words)}", async () =>
+    private Task ReportsAsync(string kind, params string[] words) =>
+        UntilAsync($"status reports {kind} with {string.Join(" and ", words)}", async () =>
         {
             CommandResult status = await lab.ClusterAsync(["status", "--format", "json"], ct);
             JsonArray problems = status.Output.Length > 0 ? JsonNode.Parse(status.Output)!["Problems"]!.AsArray() : [];
             bool isReported = problems
-                .Where(static problem => (string?)problem!["Kind"] == "broken-path")
+                .Where(problem => (string?)problem!["Kind"] == kind)
                 .Any(problem => words.All(word => problem!.ToJsonString().Contains(word, StringComparison.Ordinal)));
             return isReported ? null : status.Output + status.Errors;
         });

@@ -15,6 +15,8 @@ public sealed class EndpointFilterTests
     [InlineData("SmallPacketsOnly Unreachable", "1", true)]
     [InlineData("Recovering Unreachable", "1", false)]
     [InlineData("Good Lossy", "1", false)]
+    [InlineData("Good Ejected", "1", false)]
+    [InlineData("Ejected Unreachable", "1", false)]
     [InlineData("Good Lossy Recovering Unreachable", "1 2 3", false)]
     public void Keeps_the_tasks_that_are_reached_best(string reaches, string used, bool isCutOff)
     {
@@ -38,6 +40,16 @@ public sealed class EndpointFilterTests
 
         NetworkTable Without(int slot) =>
             EndpointFilter.Apply(table, task => task.Slot == slot ? TaskReach.Unreachable : TaskReach.Good).Table;
+    }
+
+    [Fact]
+    public void The_proxy_keeps_a_task_that_it_has_ejected()
+    {
+        NetworkTable table = new([], [], [Task(1), Task(2)]);
+
+        var result = EndpointFilter.Apply(table, static task => task.Slot == 1 ? TaskReach.Ejected : TaskReach.Good);
+
+        Assert.Equal([Task(1) with { TakesConnections = false, IsOnlyRouted = true }, Task(2)], result.Table.Tasks);
     }
 
     private static TaskEndpoint Task(int slot) =>

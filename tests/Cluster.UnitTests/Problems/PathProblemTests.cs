@@ -83,6 +83,7 @@ public sealed class PathProblemTests
         _scene.Run(Minute);
         Assert.Matches("between node (n1 and n3|n3 and n1)$", Problem.Summary);
         Assert.Equal(ProblemSeverity.Critical, Problem.Severity);
+        Assert.EndsWith("some service has no healthy path from n1", Problem.Reason, StringComparison.Ordinal);
     }
 
     [Theory]

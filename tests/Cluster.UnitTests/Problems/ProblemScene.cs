@@ -65,6 +65,9 @@ internal sealed class ProblemScene
 
     public Func<NodeId, PathReport?> Paths { get; set; } = static _ => null;
 
+    /// <summary>The tasks that the proxies have ejected.</summary>
+    public IReadOnlyList<TaskId> Ejected { get; set; } = [];
+
     public IReadOnlyList<ManagerSignal> Managers { get; set; } = [];
 
     public IReadOnlyList<SiteSignal> Sites { get; set; } = [];
@@ -189,7 +192,7 @@ internal sealed class ProblemScene
         _loop.Signals.TakeRound(
             Control.State,
             up,
-            [.. samples.Select(one => one with { Paths = Paths(one.Node) })],
+            [.. samples.Select(one => one with { Paths = Paths(one.Node), EjectedTasks = Ejected })],
             Control.Now
         );
     }

@@ -328,6 +328,29 @@ public sealed class ServiceProblemTests
     }
 
     [Fact]
+    public void A_task_that_stays_ejected_is_a_problem_although_no_request_fails()
+    {
+        TaskRecord task = Control.CurrentOf(AddSite()).Single();
+        _scene.Requests = static _ => new("web", 100, 0);
+        _scene.Ejected = [task.Id];
+        _scene.Run(15);
+        _scene.Ejected = [];
+        _scene.Run(Minute);
+        _scene.AssertAlerts();
+
+        _scene.Ejected = [task.Id];
+        _scene.Run(Minute);
+        _scene.ChangeLeader();
+        _scene.Run(Minute);
+        _scene.AssertAlerts("+failing-task web");
+        Assert.Equal("task web.1 fails requests", _scene.Single(ProblemKinds.FailingTask).Summary);
+
+        _scene.Ejected = [];
+        _scene.Run(Minute);
+        _scene.AssertAlerts("-failing-task web");
+    }
+
+    [Fact]
     public void A_Git_server_may_be_away_for_five_minutes()
     {
         Control.AddService("web", 1, InStack);

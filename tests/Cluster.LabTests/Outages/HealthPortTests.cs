@@ -7,10 +7,10 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Outages;
 
 [Collection(SmallLabCollection.Name)]
-public sealed class MissedDeploymentTests(SmallLabFixture fixture, ITestOutputHelper output)
+public sealed class HealthPortTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     [Fact]
-    public Task A_node_without_its_daemon_fails_its_health_port_when_its_routes_lead_nowhere() =>
+    public Task A_node_fails_its_health_port_while_it_cannot_reach_the_site_or_has_missed_its_deployment() =>
         fixture.RunAsync(output, RunAsync);
 
     private static async Task RunAsync(Lab lab, CancellationToken ct)
@@ -21,6 +21,12 @@ public sealed class MissedDeploymentTests(SmallLabFixture fixture, ITestOutputHe
         await stack.RunAsync(
             $"service create --name missed --constraint node.hostname==w1 --route {SiteClient.Hostname},tls=off lab/web:1"
         );
+        await ExpectAsync("w2", "serves, 200");
+
+        (await lab.RunAsync(SwitchFilter.Drop("iifname w2 oifname w1 udp dport 4789"), ct)).OrThrow();
+        await ExpectAsync("w2", "fails, 503");
+        await ExpectAsync("m1", "serves, 200");
+        (await lab.RunAsync(SwitchFilter.Removal, ct)).OrThrow();
         await ExpectAsync("w2", "serves, 200");
 
         await lab.KillDaemonAsync("w2", ct);

@@ -63,8 +63,8 @@ internal sealed class EvictionBrake
             return earliest > now ? earliest : default;
         }
 
-        ClusterTime next = ClusterTime.Later(_lastTurn + _interval, earliest);
-        next = ClusterTime.Later(next, now + _interval);
+        ClusterTime turn = ClusterTime.Later(_lastTurn, now) + _interval;
+        ClusterTime next = ClusterTime.Later(turn, earliest);
         _lastTurn = next < now + MaxDelay ? next : now + MaxDelay;
         return _lastTurn;
     }

@@ -17,10 +17,10 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
     private readonly NodeOrdinals _ordinals = new();
     private readonly RankingCache _rankings = new(caches.Load);
 
-    /// <summary>Forgets which tasks were tried; the rebuild that follows enqueues all pending tasks.</summary>
     /// <summary>Spares the search for returning nodes while there are none.</summary>
     private ClusterTime _mayWaitUntil;
 
+    /// <summary>Forgets which tasks were tried; the rebuild that follows enqueues all pending tasks.</summary>
     public void Reset()
     {
         _mayWaitUntil = default;

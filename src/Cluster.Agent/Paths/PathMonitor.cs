@@ -158,8 +158,8 @@ public sealed class PathMonitor(ulong token, PathSender send)
     /// <summary>Returns the managers' table without the tasks to avoid, and the services that the node is cut off from.</summary>
     public (NetworkTable Table, ValueList<ServiceId> CutOff) Decide() => EndpointFilter.Apply(_table, ReachOf);
 
-    /// <summary>Whether most services with a route or a published port are among those that the node is cut off from.</summary>
-    public bool MissesMostSites(ValueList<ServiceId> cutOff)
+    /// <summary>Whether the node is cut off from at least half of the services with a route or a published port.</summary>
+    public bool MissesManySites(ValueList<ServiceId> cutOff)
     {
         if (cutOff.IsEmpty)
             return false;
@@ -167,7 +167,7 @@ public sealed class PathMonitor(ulong token, PathSender send)
         [
             .. _table.Tasks.Where(EndpointFilter.IsCandidate).Where(IsBehindMesh).Select(static task => task.ServiceId),
         ];
-        return 2 * cutOff.Count(sites.Contains) > sites.Count;
+        return sites.Count > 0 && 2 * cutOff.Count(sites.Contains) >= sites.Count;
     }
 
     /// <summary>

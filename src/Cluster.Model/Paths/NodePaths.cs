@@ -14,8 +14,8 @@ public sealed record NodePaths(ValueList<PeerPath> Peers, ValueList<ServiceId> C
     /// <summary>Whether a route forwards only to tasks that their nodes report as failed or gone.</summary>
     public bool RoutesToFailedTasks { get; init; }
 
-    /// <summary>Whether most services with a route or a published port are among <see cref="CutOffServices"/>.</summary>
-    public bool MissesMostSites { get; init; }
+    /// <summary>Whether at least half of the services with a route or a published port are among <see cref="CutOffServices"/>.</summary>
+    public bool MissesManySites { get; init; }
 
     /// <summary>The tasks that the node's proxy has ejected, because they hang or give gateway errors.</summary>
     public ValueList<TaskId> EjectedTasks { get; init; } = [];

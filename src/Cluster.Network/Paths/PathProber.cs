@@ -56,7 +56,7 @@ internal sealed partial class PathProber : IDisposable
                 return new NodePaths(_monitor.Peers, _cutOff)
                 {
                     RoutesToFailedTasks = _routesToFailedTasks,
-                    MissesMostSites = _missesMostSites,
+                    MissesManySites = _missesMostSites,
                     MeshObstacle = _meshObstacle,
                     EjectedTasks = [.. _monitor.EjectedTasks.Order()],
                 };
@@ -119,7 +119,7 @@ internal sealed partial class PathProber : IDisposable
         {
             (NetworkTable table, _cutOff) = _monitor.Decide();
             _routesToFailedTasks = _monitor.RoutesToFailedTasks(table);
-            _missesMostSites = _monitor.MissesMostSites(_cutOff);
+            _missesMostSites = _monitor.MissesManySites(_cutOff);
             return table;
         }
     }

@@ -5,7 +5,7 @@ namespace Cluster.Proxy.Edge;
 
 /// <summary>
 /// What keeps a node from serving, and the rule that compares it with a peer. A node fails only for a peer that is not
-/// isolated, a stale one only for a peer that is not stale either, and one that misses most sites only for a peer that
+/// isolated, a stale one only for a peer that is not stale either, and one that misses many sites only for a peer that
 /// is not impaired at all. So not all nodes can fail. Pure.
 /// </summary>
 /// <param name="Paths">What clusterd has reported last.</param>
@@ -25,7 +25,7 @@ internal sealed record NodeImpairment(V1.ProxyPaths Paths, bool HasDaemon, IRead
     /// <summary>A service is impaired if one of this many tasks fails.</summary>
     private const int FailingOneIn = 4;
 
-    public bool IsImpaired => IsIsolated || MissesMostSites || FailingTasks.Count > 0;
+    public bool IsImpaired => IsIsolated || MissesManySites || FailingTasks.Count > 0;
 
     /// <summary>Whether nothing can make this node fail for a peer.</summary>
     public bool ReachesAllServices => !MayBeStale && !Paths.HasCutOffServices;
@@ -35,7 +35,7 @@ internal sealed record NodeImpairment(V1.ProxyPaths Paths, bool HasDaemon, IRead
 
     private bool IsIsolated => HasDaemon && Paths.BrokenPercent > Half && Paths.HasCutOffServices;
 
-    private bool MissesMostSites => HasDaemon && Paths.MissesMostSites;
+    private bool MissesManySites => HasDaemon && Paths.MissesManySites;
 
     public static V1.ProxyPaths Summarize(NodePaths paths)
     {
@@ -47,7 +47,7 @@ internal sealed record NodeImpairment(V1.ProxyPaths Paths, bool HasDaemon, IRead
             BrokenPercent = isBlocked ? 100 : 100 * broken / Math.Max(peers.Length, 1),
             HasCutOffServices = isBlocked || !paths.CutOffServices.IsEmpty,
             BlockedByFirewall = isBlocked,
-            MissesMostSites = paths.MissesMostSites,
+            MissesManySites = paths.MissesManySites,
             RoutesToFailedTasks = paths.RoutesToFailedTasks,
             Peers =
             {
@@ -98,7 +98,7 @@ internal sealed record NodeImpairment(V1.ProxyPaths Paths, bool HasDaemon, IRead
                 : "the node cannot reach the tasks of most other nodes";
         }
 
-        return MissesMostSites && peer.ReachesAllServices ? "the node cannot reach the tasks of most sites" : null;
+        return MissesManySites && peer.ReachesAllServices ? "the node cannot reach the tasks of many sites" : null;
     }
 
     private static IEnumerable<string> FailingTasksOf(LiveRoute route)

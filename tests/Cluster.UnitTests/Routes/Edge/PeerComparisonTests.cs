@@ -104,18 +104,18 @@ public sealed class PeerComparisonTests : ReplicatedSite
     }
 
     [Fact]
-    public async Task A_node_that_misses_most_sites_fails_only_for_a_peer_that_reaches_all_services()
+    public async Task A_node_that_misses_many_sites_fails_only_for_a_peer_that_reaches_all_services()
     {
         PeerPath peer = new(new NodeId(2), NetworkAddress.From(AddressOf(2)), PathState.Healthy);
         NodePaths whole = new([peer], []);
-        NodePaths cutOff = new([peer], [new ServiceId(1)]) { MissesMostSites = true };
+        NodePaths cutOff = new([peer], [new ServiceId(1)]) { MissesManySites = true };
         await RouteAsync([1], node: 1);
         await RouteAsync([1], node: 2);
         await TellAsync(new() { Paths = NodeImpairment.Summarize(cutOff) }, node: 1);
         foreach (NodePaths impaired in (NodePaths[])[cutOff, whole with { RoutesToFailedTasks = true }])
         {
             await TellAsync(new() { Paths = NodeImpairment.Summarize(whole) }, node: 2);
-            await BecomesAsync("503 the node cannot reach the tasks of most sites");
+            await BecomesAsync("503 the node cannot reach the tasks of many sites");
             await TellAsync(new() { Paths = NodeImpairment.Summarize(impaired) }, node: 2);
             await BecomesAsync(Healthy);
         }

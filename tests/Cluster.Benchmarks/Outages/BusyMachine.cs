@@ -9,7 +9,6 @@ namespace Cluster.Benchmarks.Outages;
 internal static class BusyMachine
 {
     private const int MinLoad = 20;
-    private const int BusyProcesses = 28;
     private const int SecondsBetweenRestarts = 30;
     private const string Ejection = "avoids the tasks of node";
 
@@ -24,7 +23,8 @@ internal static class BusyMachine
 
         // Each has its own session, since Linux may divide the CPU among sessions first. It ends with this process.
         string[] spin = ["sh", "-c", $"while [ -d /proc/{Environment.ProcessId} ]; do :; done"];
-        List<Process> load = [.. Enumerable.Range(0, BusyProcesses).Select(_ => Process.Start("setsid", spin))];
+        int processes = LabBenchmark.Number("OUTAGE_PROCESSES", 28);
+        List<Process> load = [.. Enumerable.Range(0, processes).Select(_ => Process.Start("setsid", spin))];
         try
         {
             await lab.UntilAsync("the machine is busy", static () => Task.FromResult(LoadAverage > MinLoad));

@@ -28,7 +28,8 @@ internal sealed partial class TaskController
             if (task is { MayRun: true, IsEnding: false } && Volumes.FindExpired(task, now) is { } volume)
             {
                 task.Verdict = StopVerdict.Fenced(volume);
-                step.Do(new AgentEffect.LogDecision(task.Id, $"is fenced: neither a leader nor all nodes with a replica of {volume} have renewed its lease"));
+                step.Do(new AgentEffect.LogDecision(
+                    task.Id, $"is fenced: neither a leader nor all nodes with a replica of {volume} have renewed its lease"));
                 Advance(task, now);
             }
             else if (task is { MayRun: true, IsEnding: false } && Volumes.MustStopForFinalSync(task))

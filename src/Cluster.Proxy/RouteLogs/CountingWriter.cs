@@ -7,14 +7,10 @@ internal sealed class CountingWriter(PipeWriter inner) : PipeWriter
 {
     public long Bytes { get; private set; }
 
-    /// <summary>Called after each write.</summary>
-    public Action? Written { get; init; }
-
     public override void Advance(int bytes)
     {
         inner.Advance(bytes);
         Bytes += bytes;
-        Written?.Invoke();
     }
 
     public override Memory<byte> GetMemory(int sizeHint = 0) => inner.GetMemory(sizeHint);

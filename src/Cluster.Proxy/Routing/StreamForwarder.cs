@@ -3,7 +3,10 @@ using System.Net.Sockets;
 using System.Text;
 using Cluster.Proxy.Http;
 using Cluster.Proxy.RouteLogs;
+using Cluster.Rpc;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace Cluster.Proxy.Routing;
 
@@ -12,8 +15,15 @@ internal static class StreamForwarder
 {
     private const int MaxAttempts = 3;
 
-    /// <summary>A reset discards what has yet to be sent, and some servers reset right after their last message.</summary>
-    private static readonly TimeSpan MinSilenceForReset = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan DeliveryTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan DeliveryCheckInterval = TimeSpan.FromMilliseconds(20);
+
+    private enum CopyResult
+    {
+        Ended,
+        ClientLost,
+        TaskLost,
+    }
 
     public static async Task RunAsync(ConnectionContext connection, LiveRoute route, LoggedConnection logged)
     {
@@ -52,50 +62,71 @@ internal static class StreamForwarder
         logged.Fail(reason);
     }
 
-    /// <summary>Ends with the connection, and logs it. If the task is lost, the client gets a reset instead of an orderly end.</summary>
+    /// <summary>Ends with the connection, and logs it. If the task is lost, the client gets all its data and then a reset.</summary>
     public static async Task CarryAsync(ConnectionContext connection, Socket socket, bool sendsHeader, LoggedConnection logged)
     {
         await using NetworkStream stream = new(socket);
         using CancellationTokenSource ending = new();
-        Task sending = SendAsync();
-        long heardAt = logged.Time.GetTimestamp();
-        CountingWriter output = new(connection.Transport.Output) { Written = () => heardAt = logged.Time.GetTimestamp() };
-        bool isComplete = await CopyAsync(() => stream.CopyToAsync(output, ending.Token));
-        bool hasClientLeft = connection.ConnectionClosed.IsCancellationRequested;
+        Task<CopyResult> sending = SendAsync();
+        CountingWriter output = new(connection.Transport.Output);
+        CopyResult received = await CopyAsync(() => stream.CopyToAsync(output, ending.Token));
+        bool hasClientClosed = connection.ConnectionClosed.IsCancellationRequested;
         await ending.CancelAsync();
-        await sending;
-        if (isComplete || hasClientLeft || logged.Time.GetElapsedTime(heardAt) < MinSilenceForReset)
+
+        // The kernel reports a reset only once, to whichever direction asks first.
+        if (await sending != CopyResult.TaskLost && received != CopyResult.TaskLost)
         {
             logged.Complete(output.Bytes);
             return;
         }
 
-        logged.Fail("the connection to the task was reset or timed out", output.Bytes);
+        // Many servers answer a client's goodbye with a reset, because they do not read the end of its TLS session.
+        if (hasClientClosed) logged.Complete(output.Bytes, "the task reset the connection after the client had closed its side");
+        else logged.Fail("the connection to the task was reset or timed out", output.Bytes);
+        await WaitForDeliveryAsync(connection, output.Bytes, logged.Time);
         connection.Abort();
 
-        async Task SendAsync()
+        async Task<CopyResult> SendAsync()
         {
-            bool isWhole = await CopyAsync(async () =>
+            CopyResult sent = await CopyAsync(async () =>
             {
                 if (sendsHeader) await stream.WriteAsync(HeaderOf(connection), ending.Token);
                 await connection.Transport.Input.CopyToAsync(stream, ending.Token);
                 socket.Shutdown(SocketShutdown.Send);
             });
-            if (!isWhole) await ending.CancelAsync();
+            if (sent == CopyResult.ClientLost) await ending.CancelAsync();
+            return sent;
         }
     }
 
-    /// <summary>Returns false if one side has broken the connection.</summary>
-    private static async Task<bool> CopyAsync(Func<Task> copy)
+    private static async Task<CopyResult> CopyAsync(Func<Task> copy)
     {
         try
         {
             await copy();
-            return true;
+            return CopyResult.Ended;
+        }
+        catch (IOException e) when (e is not ConnectionResetException && e.InnerException is SocketException cause)
+        {
+            // A write fails with EPIPE if the task had closed the connection in order.
+            return cause.SocketErrorCode == SocketError.Shutdown ? CopyResult.Ended : CopyResult.TaskLost;
         }
         catch (Exception e) when (e is IOException or SocketException or OperationCanceledException)
         {
-            return false;
+            return CopyResult.ClientLost;
+        }
+    }
+
+    /// <summary>A reset discards what has yet to be sent, and some servers reset right after their last message.</summary>
+    private static async Task WaitForDeliveryAsync(ConnectionContext connection, long bytes, TimeProvider time)
+    {
+        Socket client = connection.Features.GetRequiredFeature<IConnectionSocketFeature>().Socket;
+        long began = time.GetTimestamp();
+        while (TcpCounters.Of(client) is { IsClosed: false } counters
+            && counters.BytesAcknowledged < bytes
+            && time.GetElapsedTime(began) < DeliveryTimeout)
+        {
+            await Task.Delay(DeliveryCheckInterval, time);
         }
     }
 

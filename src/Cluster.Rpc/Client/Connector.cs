@@ -12,9 +12,6 @@ namespace Cluster.Rpc.Client;
 /// </summary>
 internal sealed class Connector(RpcAddress address, RpcClientTls? tls)
 {
-    /// <summary>TCP_INFO, and the place of tcpi_bytes_received in it (linux/tcp.h).</summary>
-    private const int TcpInfo = 11, BytesReceivedAt = 128;
-
     private ImmutableList<Socket> _sockets = [];
 
     /// <inheritdoc cref="RpcChannel.BytesReceived"/>
@@ -59,19 +56,7 @@ internal sealed class Connector(RpcAddress address, RpcClientTls? tls)
         }
     }
 
-    private static long BytesReceivedBy(Socket socket)
-    {
-        Span<byte> info = stackalloc byte[BytesReceivedAt + sizeof(long)];
-        try
-        {
-            socket.GetRawSocketOption((int)ProtocolType.Tcp, TcpInfo, info);
-            return BitConverter.ToInt64(info[BytesReceivedAt..]);
-        }
-        catch (Exception e) when (e is ObjectDisposedException or SocketException)
-        {
-            return 0;
-        }
-    }
+    private static long BytesReceivedBy(Socket socket) => TcpCounters.Of(socket)?.BytesReceived ?? 0;
 
     private SslClientAuthenticationOptions CreateTlsOptions(RpcClientTls source) => new()
     {

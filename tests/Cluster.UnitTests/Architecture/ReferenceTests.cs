@@ -24,7 +24,7 @@ public sealed class ReferenceTests
         ["Volumes"] = ["Containers", "Agent", "Model"],
         ["Build"] = ["Containers", "Agent", "Model"],
         ["Network"] = ["Agent", "Model", "Api"],
-        ["Proxy"] = ["Agent", "Model", "Api", "Rpc.Server", "Metrics", "Traefik"],
+        ["Proxy"] = ["Agent", "Model", "Api", "Rpc", "Rpc.Server", "Metrics", "Traefik"],
         ["Manager"] = ["Model", "Rpc", "Rpc.Server", "Api", "Raft", "Store", "Control", "Metrics", "Traefik"],
         ["Node"] = ["Model", "Rpc", "Rpc.Server", "Api", "Metrics"],
         ["DockerFormat"] = ["Model", "Api"],

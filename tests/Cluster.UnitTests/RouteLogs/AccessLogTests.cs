@@ -153,9 +153,16 @@ public sealed class AccessLogTests : RunningProxy
             (entry.Host, entry.Service, (int)entry.Bytes, entry.Reason)
         );
 
+        await SendAsync(5432, $"GET /drop{Rest}\r\n");
+        entry = (await WaitForAsync(2))[1];
+        Assert.Equal(
+            (V1.RouteLogKind.ServerError, "the connection to the task was reset or timed out"),
+            (entry.Kind, entry.Reason)
+        );
+
         await RouteAsync([], "tcp:5432");
         await SendAsync(5432);
-        Assert.Equal("the service has no healthy task", (await WaitForAsync(2))[1].Reason);
+        Assert.Equal("the service has no healthy task", (await WaitForAsync(3))[2].Reason);
     }
 
     [Fact]

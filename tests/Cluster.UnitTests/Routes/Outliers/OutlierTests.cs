@@ -5,6 +5,7 @@ using Cluster.Proxy.Hosting;
 using Cluster.Proxy.Middlewares;
 using Cluster.Proxy.Outliers;
 using Cluster.Proxy.Routing;
+using Cluster.Rpc;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
 using Xunit;
@@ -220,13 +221,8 @@ public sealed class OutlierTests : ReplicatedSite
         Assert.InRange(Visits.Count, 3, 6);
     }
 
-    [Theory]
-    [InlineData(0, false)]
-    [InlineData(5, true)]
-    public async Task A_stream_outlives_the_removal_of_its_task_and_is_reset_if_the_task_was_silent(
-        int silentSeconds,
-        bool isReset
-    )
+    [Fact]
+    public async Task A_stream_outlives_the_removal_of_its_task()
     {
         using TcpListener task = ListenAsFourthTask();
         await RouteAsync([4]);
@@ -240,18 +236,38 @@ public sealed class OutlierTests : ReplicatedSite
         await RouteAsync([1]);
         await accepted.SendAsync(one);
         Assert.Equal(1, await client.Client.ReceiveAsync(one));
-        Advance(silentSeconds);
+        accepted.Close();
+        Assert.Equal(0, await client.Client.ReceiveAsync(one));
+    }
+
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(40_000, false)]
+    [InlineData(40_000, true)]
+    public async Task A_slow_client_gets_all_data_of_a_task_and_then_its_reset(int bytes, bool hasClosedItsSide)
+    {
+        using TcpListener task = ListenAsFourthTask();
+        await RouteAsync([4]);
+        using TcpClient client = new() { ReceiveBufferSize = 2048 };
+        await client.ConnectAsync(EndpointOf(1, 5432));
+        NetworkStream stream = client.GetStream();
+        using Socket accepted = await task.AcceptSocketAsync();
+        await stream.WriteAsync(new byte[1]);
+        Assert.Equal(1, await accepted.ReceiveAsync(new byte[1]));
+        if (hasClosedItsSide)
+        {
+            client.Client.Shutdown(SocketShutdown.Send);
+            Assert.Equal(0, await accepted.ReceiveAsync(new byte[1]));
+        }
+
+        await accepted.SendAsync(new byte[bytes]);
+        await UntilAsync(() => TcpCounters.Of(accepted)?.BytesAcknowledged >= bytes);
         accepted.Close(timeout: 0);
-        Task<int> end = client.Client.ReceiveAsync(one);
-        if (isReset)
-        {
-            SocketException failure = await Assert.ThrowsAsync<SocketException>(() => end);
-            Assert.Equal(SocketError.ConnectionReset, failure.SocketErrorCode);
-        }
-        else
-        {
-            Assert.Equal(0, await end);
-        }
+
+        using MemoryStream received = new();
+        IOException failure = await Assert.ThrowsAsync<IOException>(() => stream.CopyToAsync(received));
+        SocketException cause = Assert.IsType<SocketException>(failure.InnerException);
+        Assert.Equal((bytes, SocketError.ConnectionReset), (received.Length, cause.SocketErrorCode));
     }
 
     private Task PassTimeUntilAsync(Func<Task<bool>> holds) =>

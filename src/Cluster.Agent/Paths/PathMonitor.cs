@@ -55,6 +55,15 @@ public sealed class PathMonitor(ulong token, PathSender send)
     /// <summary>The tasks that the node's proxy has ejected.</summary>
     public IReadOnlySet<TaskId> EjectedTasks { get; set; } = ReadOnlySet<TaskId>.Empty;
 
+    /// <summary>One of the <see cref="EjectedTasks"/> for each service, so that a large service crowds out no other.</summary>
+    public ValueList<TaskId> ReportedEjections =>
+        [
+            .. _table
+                .Tasks.Where(task => EjectedTasks.Contains(task.Id))
+                .DistinctBy(static task => task.ServiceId)
+                .Select(static task => task.Id),
+        ];
+
     /// <summary>Takes the broken paths of an earlier process. They stay avoided until probes show that they work.</summary>
     public void Inherit(IReadOnlyDictionary<PathKey, PathState> broken) => _inherited = broken;
 

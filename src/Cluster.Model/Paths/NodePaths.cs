@@ -17,7 +17,7 @@ public sealed record NodePaths(ValueList<PeerPath> Peers, ValueList<ServiceId> C
     /// <summary>Whether at least half of the services with a route or a published port are among <see cref="CutOffServices"/>.</summary>
     public bool MissesManySites { get; init; }
 
-    /// <summary>The tasks that the node's proxy has ejected, because they hang or give gateway errors.</summary>
+    /// <summary>For each service, one task that the node's proxy has ejected because it hangs or gives gateway errors.</summary>
     public ValueList<TaskId> EjectedTasks { get; init; } = [];
 
     /// <summary>Names the firewall that drops the mesh's traffic to the node's tasks, and the fix. Probes pass it.</summary>

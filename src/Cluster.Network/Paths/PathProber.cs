@@ -33,7 +33,7 @@ internal sealed partial class PathProber : IDisposable
     private HashSet<NodeId> _avoided = [];
     private ValueList<ServiceId> _cutOff;
     private bool _routesToFailedTasks;
-    private bool _missesMostSites;
+    private bool _missesManySites;
     private string? _meshObstacle;
     private long _ejections;
 
@@ -56,9 +56,9 @@ internal sealed partial class PathProber : IDisposable
                 return new NodePaths(_monitor.Peers, _cutOff)
                 {
                     RoutesToFailedTasks = _routesToFailedTasks,
-                    MissesManySites = _missesMostSites,
+                    MissesManySites = _missesManySites,
                     MeshObstacle = _meshObstacle,
-                    EjectedTasks = [.. _monitor.EjectedTasks.Order()],
+                    EjectedTasks = _monitor.ReportedEjections,
                 };
         }
     }
@@ -119,7 +119,7 @@ internal sealed partial class PathProber : IDisposable
         {
             (NetworkTable table, _cutOff) = _monitor.Decide();
             _routesToFailedTasks = _monitor.RoutesToFailedTasks(table);
-            _missesMostSites = _monitor.MissesManySites(_cutOff);
+            _missesManySites = _monitor.MissesManySites(_cutOff);
             return table;
         }
     }

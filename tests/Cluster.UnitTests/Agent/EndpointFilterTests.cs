@@ -52,6 +52,19 @@ public sealed class EndpointFilterTests
         Assert.Equal([Task(1) with { TakesConnections = false, IsOnlyRouted = true }, Task(2)], result.Table.Tasks);
     }
 
+    [Fact]
+    public void Many_ejections_of_one_service_do_not_hide_those_of_another()
+    {
+        TaskEndpoint other = Task(101) with { ServiceId = new ServiceId(2) };
+        NetworkTable table = new([], [], [.. Enumerable.Range(1, 100).Select(Task), other]);
+        PathMonitor monitor = new(token: 1, static (_, _) => true);
+        monitor.UseTable(table, default);
+
+        monitor.EjectedTasks = table.Tasks.Skip(1).Select(static task => task.Id).ToHashSet();
+
+        Assert.Equal([Task(2).Id, other.Id], monitor.ReportedEjections);
+    }
+
     private static TaskEndpoint Task(int slot) =>
         new()
         {

@@ -35,8 +35,7 @@ internal sealed class Rehearsal(LeaderView leader, IReadOnlyList<NodeRecord> fai
         Settle();
         MarkDown();
         Settle();
-        bool mayWait = _state.Nodes.Any(node => NodeReturn.EndOfWait(node) > _now);
-        if (mayWait && _state.Services.Max(service => NodeReturn.WaitsUntil(_state, service, _now)) is { } until)
+        if (NodeReturn.EndOfAllWaits(_state, _now) is { } until)
         {
             _now = until;
             Settle();

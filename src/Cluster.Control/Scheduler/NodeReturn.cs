@@ -15,6 +15,12 @@ internal static class NodeReturn
     public static ClusterTime EndOfWait(NodeRecord node) =>
         node.IsAvailable() && node.Status.Since - node.Meta.CreatedAt >= Timeout ? node.Status.Since + Timeout : default;
 
+    /// <returns>The time from which no service waits, or null if none does.</returns>
+    public static ClusterTime? EndOfAllWaits(StoreView view, ClusterTime now) =>
+        view.Nodes.Any(node => EndOfWait(node) > now)
+            ? view.Services.Max(service => WaitsUntil(view, service, now))
+            : null;
+
     /// <returns>The time until which the service's tasks wait, or null if one of its nodes was up all along or none is missing.</returns>
     public static ClusterTime? WaitsUntil(StoreView view, ServiceRecord service, ClusterTime now)
     {

@@ -46,7 +46,9 @@ internal sealed class NetworkCheckRunner(AgentHostOptions options, TaskId task, 
         {
             AllowAutoRedirect = false,
             UseProxy = false,
-            ConnectCallback = (_, _) => ValueTask.FromResult<Stream>(new NetworkStream(socket, ownsSocket: false)),
+
+            // The handler cancels a request by disposing the stream, which ends a read only if it closes the socket.
+            ConnectCallback = (_, _) => ValueTask.FromResult<Stream>(new NetworkStream(socket, ownsSocket: true)),
         };
         using HttpMessageInvoker client = new(handler, disposeHandler: false);
         using HttpRequestMessage request = new(HttpMethod.Get, $"http://localhost:{target.Port}{target.Path}");

@@ -58,9 +58,12 @@ public sealed class NetworkCheckRunnerTests : IDisposable
         _server.Listen();
         Task<HealthResult> check = CheckAsync("/");
         using Socket accepted = await _server.AcceptAsync();
+        using StreamReader request = new(new NetworkStream(accepted));
+        Assert.Equal("GET / HTTP/1.1", await request.ReadLineAsync());
+
         (await _time.Held.ReadAsync())();
 
-        Assert.Null((await check).ExitCode);
+        Assert.Null((await check.WaitAsync(TimeSpan.FromMinutes(1), TimeProvider.System)).ExitCode);
     }
 
     [Fact]

@@ -9,6 +9,8 @@ namespace Cluster.LabTests.Verdicts;
 [Collection(SmallLabCollection.Name)]
 public sealed class ServiceHealthTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
+    private const string HttpCheck = "--health-http 81/pid";
+
     [Fact]
     public Task Traffic_restarts_and_status_follow_what_the_tasks_do() => fixture.RunAsync(output, async (lab, ct) =>
         {
@@ -19,8 +21,9 @@ public sealed class ServiceHealthTests(SmallLabFixture fixture, ITestOutputHelpe
                 ("readiness", ReadinessWithdrawsTrafficAndNeverKillsAsync(lab, ct)),
                 ("held update", OutageDuringAnUpdateIsCriticalAsync(new(lab, "held", ct), ct)),
                 ("timeouts", TimeoutsAreCriticalAsync(new(lab, "frozen", ct))),
-                ("HTTP health", UnhealthyTaskIsReplacedAsync(lab, "http", "81/pid", "rm -f /www/pid", ct)),
-                ("TCP health", UnhealthyTaskIsReplacedAsync(lab, "tcp", "81", "kill $(cat /www/pid)", ct))
+                ("HTTP health", UnhealthyTaskIsReplacedAsync(lab, "http", HttpCheck, "rm -f /www/pid", ct)),
+                ("hung server", UnhealthyTaskIsReplacedAsync(lab, "hung", HttpCheck, "kill -STOP $(cat /www/pid)", ct)),
+                ("TCP health", UnhealthyTaskIsReplacedAsync(lab, "tcp", "--health-tcp 81", "kill $(cat /www/pid)", ct))
             );
         });
 
@@ -82,16 +85,16 @@ public sealed class ServiceHealthTests(SmallLabFixture fixture, ITestOutputHelpe
     /// <summary>The check goes to a second server, so that the container outlives the fault.</summary>
     private static async Task UnhealthyTaskIsReplacedAsync(
         Lab lab,
-        string kind,
+        string name,
         string target,
         string fault,
         CancellationToken ct
     )
     {
         const string Script = "httpd -f -p 81 -h /www & echo $! >/www/pid; exec serve";
-        LabStack stack = new(lab, $"checked-{kind}", ct);
+        LabStack stack = new(lab, $"checked-{name}", ct);
         string service = $"{stack.Name}_web";
-        string check = $"--health-{kind} {target} --health-interval 1s --health-start-period 5m";
+        string check = $"{target} --health-interval 1s --health-start-period 5m";
         string create =
             $"service create --name {service} --constraint node.role==manager {check} --entrypoint sh lab/web:1 -c";
         (await lab.ClusterAsync([.. create.Split(' '), Script], ct)).OrThrow();

@@ -58,6 +58,17 @@ internal sealed record BackupRepository(string Address, string Secret, string S3
             IsExternal = true,
             Subpath = VolumeSnapshotNames.Subpath,
         };
+        if (settings.ViewPath is { } view)
+        {
+            snapshot = new Mount
+            {
+                Type = MountType.Bind,
+                Source = view,
+                Target = BackupScripts.Data,
+                ReadOnly = true,
+            };
+        }
+
         ServiceSpec job = Job(name, BackupScripts.Backup, [volume, .. settings.Keep], [snapshot], settings.Timeout);
         List<string> variables = [.. job.Container.Env, $"{BackupScripts.SeriesVariable}={settings.Series}"];
         if (settings.Tags.Count > 0)

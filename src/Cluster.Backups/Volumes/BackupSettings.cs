@@ -14,6 +14,9 @@ internal sealed record BackupSettings
     /// <summary>Further tags, without commas.</summary>
     public IReadOnlyList<string> Tags { get; init; } = [];
 
+    /// <summary>A directory on the job's node that already has a snapshot of the files. Null lets the job take one.</summary>
+    public string? ViewPath { get; init; }
+
     /// <summary>Zero means no limit.</summary>
     public TimeSpan Timeout { get; init; } = BackupJobs.DefaultTimeout;
 }

@@ -3,6 +3,7 @@ using Cluster.Model.Objects;
 using Cluster.Model.Volumes;
 using Cluster.Volumes.Backups;
 using Cluster.Volumes.Fencing;
+using Cluster.Volumes.Places;
 using Cluster.Volumes.Pool;
 using Cluster.Volumes.Snapshots;
 using Microsoft.Extensions.Logging;
@@ -34,7 +35,7 @@ public sealed class VolumeEngine : IVolumeBackups, IDisposable
             parts.Volumes,
             _pool,
             _freezer,
-            (volume, ct) => FindFreezerFilesAsync(parts, volume, ct),
+            new ContainerPlaceUsers(parts),
             timeProvider,
             loggers.CreateLogger<VolumeSnapshots>()
         );
@@ -105,15 +106,4 @@ public sealed class VolumeEngine : IVolumeBackups, IDisposable
 
     Task<SnapshotView> IVolumeBackups.ViewAsync(string volume, TaskId container, CancellationToken ct) =>
         _snapshots.ViewAsync(volume, container, ct);
-
-    private static async Task<IReadOnlyList<string>> FindFreezerFilesAsync(
-        EngineParts parts,
-        string volume,
-        CancellationToken ct
-    )
-    {
-        NamedVolumes volumes = new(parts.Volumes, parts.Client, static () => []);
-        IReadOnlyList<string> containers = await volumes.ContainersAsync(volume, ct);
-        return [.. containers.Select(parts.Cgroups.FreezerOf).OfType<string>()];
-    }
 }

@@ -13,7 +13,10 @@ namespace Cluster.Agent.Volumes;
 /// </summary>
 internal sealed class HeldVolumeRequests(IVolumeFiles files, StandaloneContainers? containers, TimeProvider time)
 {
-    /// <summary>A long download should outlast a short suspension of its client.</summary>
+    /// <summary>Managers accept 1 MiB from a node in one message.</summary>
+    private const int MaxViewsBytes = 1000 << 10;
+
+    /// <summary>A long upload or download should outlast a short suspension of its client.</summary>
     private static readonly TimeSpan StageSilence = TimeSpan.FromMinutes(10);
 
     private static readonly TimeSpan CloseSilence = TimeSpan.FromMinutes(1);
@@ -34,6 +37,11 @@ internal sealed class HeldVolumeRequests(IVolumeFiles files, StandaloneContainer
         );
         await WhileHeardAsync(client, StageSilence, stage.WatchAsync, ct);
     }
+
+    public Task ViewAsync(IReadOnlyList<string> places, IExecClient client, CancellationToken ct) =>
+        places.Count > 0
+            ? WhileHeardAsync(client, StageSilence, heard => HoldViewsAsync(places, client, heard), ct)
+            : throw new RuntimeException("the request names no volume and no path", IsTemporary: false);
 
     public async Task CloseAsync(string volume, IExecClient client, CancellationToken ct)
     {
@@ -57,6 +65,33 @@ internal sealed class HeldVolumeRequests(IVolumeFiles files, StandaloneContainer
 
     private static Task SendAsync(IExecClient client, IMessage message, CancellationToken ct) =>
         client.WriteAsync(ContainerStream.Stdout, message.ToByteArray(), ct);
+
+    private static VolumeView ToProto(PlaceView view) =>
+        new()
+        {
+            Place = view.Place,
+            Path = view.Path,
+            Tags = { view.Tags },
+            Error = view.Error,
+            IsFile = view.IsFile,
+            Entries = view.Entries,
+        };
+
+    private async Task HoldViewsAsync(IReadOnlyList<string> places, IExecClient client, CancellationToken ct)
+    {
+        await using IPlaceViews held = await files.Places.ViewAsync(places, ct);
+        VolumeViews answer = new() { Views = { held.Views.Select(ToProto) } };
+        if (answer.CalculateSize() > MaxViewsBytes)
+        {
+            throw new RuntimeException(
+                $"the names and labels of {places.Count} volumes and paths are too long for one snapshot: select fewer",
+                IsTemporary: false
+            );
+        }
+
+        await SendAsync(client, answer, ct);
+        await Task.Delay(Timeout.InfiniteTimeSpan, time, ct);
+    }
 
     private async Task ReportUsageAsync(string volume, IExecClient client, CancellationToken ct)
     {

@@ -11,6 +11,8 @@ public interface IVolumeFiles : IVolumeSnapshots
 {
     Import.ISyncTargets SyncTargets { get; }
 
+    IDataPlaces Places { get; }
+
     /// <summary>
     /// Whether a snapshot belongs to a replication or move that the managers direct, so that only they may remove it.
     /// </summary>
@@ -31,7 +33,7 @@ public interface IVolumeFiles : IVolumeSnapshots
     /// <summary>Gives a new or empty volume the content of a tar archive, which may be gzipped.</summary>
     Task LoadAsync(string volume, Stream archive, CancellationToken ct);
 
-    /// <summary>Creates a hidden directory for the files of a backup, which need about this much space.</summary>
+    /// <summary>Creates a hidden directory for the files of a backup, which need about this much space. For a path, no volume is named.</summary>
     Task<IVolumeStage> StageAsync(string volume, long sizeBytes, CancellationToken ct);
 
     /// <summary>Gives an unused volume the files of a stage, completely or not at all.</summary>

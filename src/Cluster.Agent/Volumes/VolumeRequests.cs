@@ -69,6 +69,9 @@ public sealed class VolumeRequests(IVolumeStore volumes, IVolumeFiles files, Sta
             V1.VolumeAction.SyncChanges => AnswerAsync(client, await Sync.FindChangesAsync(request, ct), ct),
             V1.VolumeAction.Stage => _held.StageAsync(request, client, ct),
             V1.VolumeAction.Commit => CommitAsync(request, ct),
+            V1.VolumeAction.View => _held.ViewAsync(request.Places, client, ct),
+            V1.VolumeAction.Measure => MeasureAsync(request, client, ct),
+            V1.VolumeAction.Deliver => DeliverAsync(request, client, ct),
             V1.VolumeAction.Close => _held.CloseAsync(volume, client, ct),
             V1.VolumeAction.Prepare => files.PrepareAsync(volume, ct),
             _ => throw new RuntimeException("the node's version of clusterd cannot do this", IsTemporary: false),
@@ -127,6 +130,18 @@ public sealed class VolumeRequests(IVolumeStore volumes, IVolumeFiles files, Sta
         Model.Volumes.VolumeIdentity identity = Model.Volumes.VolumeIdentity.TryParse(request.Identity, out var known) ? known : default;
         string? keepAs = request.KeepAs.Length > 0 ? request.KeepAs : null;
         await files.CommitAsync(request.Stage, request.Volume, keepAs, new BackupTags(identity, null, labels), ct);
+    }
+
+    private async Task MeasureAsync(VolumeRequest request, IExecClient client, CancellationToken ct)
+    {
+        IReadOnlyDictionary<string, long> sizes = await files.Places.MeasureAsync(request.Places, ct);
+        await AnswerAsync(client, new PlaceSizes { Bytes = { sizes.ToDictionary() } }, ct);
+    }
+
+    private async Task DeliverAsync(VolumeRequest request, IExecClient client, CancellationToken ct)
+    {
+        if (await files.Places.DeliverAsync(request.Stage, request.Path, request.IsFile, request.KeepAs, ct) is { } kept)
+            await client.WriteAsync(ContainerStream.Stdout, System.Text.Encoding.UTF8.GetBytes(kept), ct);
     }
 
     private async Task RestoreAsync(VolumeRequest request, CancellationToken ct)

@@ -145,6 +145,10 @@ internal static partial class Interop
     public static void Rename(string from, string to) =>
         Check(renameat2(CurrentDirectory, from, CurrentDirectory, to, 0), "rename", from);
 
+    /// <summary>Moves an entry to another directory of the same file system.</summary>
+    public static void Move(SafeFileHandle from, string name, SafeFileHandle to) =>
+        Check(renameat(from, Raw(name), to, Raw(name)), "move", name);
+
     /// <summary>Makes a file, or the entries of a directory, durable.</summary>
     public static void Sync(string path)
     {
@@ -211,6 +215,9 @@ internal static partial class Interop
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial int fsync(SafeFileHandle file);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int renameat(SafeFileHandle from, byte[] existing, SafeFileHandle to, byte[] name);
 }
 
 /// <summary>struct statx_timestamp.</summary>

@@ -56,13 +56,26 @@ internal static class ExecAudit
             Field("path", request.Path),
             Field("to", request.NewVolume),
         ];
-        audit.Record(
-            caller,
-            AuditKind.Exec,
-            $"volume.{request.Action.ToString().ToLowerInvariant()}",
-            $"volume {request.Volume} on {node.Spec.Name}",
-            string.Join(", ", details.Where(static detail => detail.Length > 0))
-        );
+        foreach (string place in Volumes.VolumeAccess.PlacesOf(request))
+        {
+            audit.Record(
+                caller,
+                AuditKind.Exec,
+                $"volume.{request.Action.ToString().ToLowerInvariant()}",
+                $"{Describe(place, request)} on {node.Spec.Name}",
+                string.Join(", ", details.Where(static detail => detail.Length > 0))
+            );
+        }
+    }
+
+    private static string Describe(string place, V1.VolumeRequest request)
+    {
+        if (request.Action == V1.VolumeAction.Deliver)
+        {
+            return $"path {request.Path}";
+        }
+
+        return Path.IsPathRooted(place) ? $"path {place}" : $"volume {place}";
     }
 
     private static string Field(string name, string value) => value.Length == 0 ? "" : $"{name} {value}";

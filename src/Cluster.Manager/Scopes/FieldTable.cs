@@ -192,8 +192,8 @@ internal static class FieldTable
             ["ListNodeVolumesRequest"] = new("volume node with_size"),
             ["VolumeRequest"] = new(
                 "action volume snapshot new_volume keep_as path with_size volume_id primary_node_id repair "
-                    + "clone_id size_limit",
-                denied: "bases size_bytes sync_mark stage identity labels"
+                    + "clone_id size_limit places",
+                denied: "bases size_bytes sync_mark stage identity labels is_file"
             ),
             ["CreateCsiVolumeRequest"] = new("request_id spec"),
             ["GetCsiVolumeRequest"] = new("volume"),

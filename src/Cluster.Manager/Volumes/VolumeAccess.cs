@@ -16,6 +16,13 @@ internal static class VolumeAccess
         view.Volumes.Any(one => one.Name == volume && one.FindHolder(asker) is not null
             && (one.NodeId == holder || one.Move?.Source == holder));
 
+    /// <summary>Returns the volumes and paths that a request names, except a volume that it creates.</summary>
+    public static IReadOnlyList<string> PlacesOf(VolumeRequest request) =>
+        request.Volume.Length == 0 && request.Places.Count > 0 ? request.Places : [request.Volume, .. request.Places];
+
+    /// <summary>Whether a request reads or writes files of the node outside its volumes.</summary>
+    public static bool ReachesHost(VolumeRequest request) => request.Action == VolumeAction.Deliver || request.Places.Any(Path.IsPathRooted);
+
     /// <summary>Returns why a user's request cannot be passed to the node now, or null.</summary>
     public static string? WhyNot(StoreSnapshot view, NodeId node, VolumeRequest request)
     {

@@ -82,11 +82,13 @@ internal sealed partial class VolumeDataService(
             ? first
             : throw Replies.Refused(ErrorKind.Invalid, "start: the first message has the request");
         VolumeRequest request = Parse(start.VolumeRequest);
+        if (VolumeAccess.ReachesHost(request) && authorizer.CallerOf(context) is not { IsAdministrator: true, Scope: null })
+            throw new RpcException(new Status(StatusCode.PermissionDenied, "only administrators may back up or restore the paths of a node"));
         NodeRecord node = Lookup.Node(committed.Current, start.NodeId, self).OrThrow();
         if (VolumeAccess.WhyNot(committed.Current, node.Id, request) is { } reason)
             throw Replies.Refused(ErrorKind.FailedPrecondition, reason);
         if (request.Action is not (VolumeAction.List or VolumeAction.Find))
-            LogRun(authorizer.CallerOf(context).Actor, request.Action, request.Volume, node.Id);
+            LogRun(authorizer.CallerOf(context).Actor, request.Action, string.Join(", ", VolumeAccess.PlacesOf(request)), node.Id);
         audit.RecordVolume(authorizer.CallerOf(context), node, request);
         IAsyncStreamWriter<ExecOutput> output = FilledVolumeOutput.VolumeOf(request) is { } filled
             ? new FilledVolumeOutput(responseStream, Reports, node, filled)

@@ -149,6 +149,15 @@ internal sealed class VolumePool
         }
     }
 
+    /// <summary>Deletes the work of an earlier process.</summary>
+    public void DeleteLeftWork()
+    {
+        lock (_lock)
+        {
+            if (!_isOpen) FileTrees.Delete(Work);
+        }
+    }
+
     /// <summary>Lets the pool's free space follow the disk's, and builds up its reserve.</summary>
     public void Balance()
     {

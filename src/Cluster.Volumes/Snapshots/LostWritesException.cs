@@ -12,20 +12,6 @@ internal sealed class LostWritesException(IOException cause)
 {
     private const int InputOutputError = 5;
 
-    /// <summary>Reads a live volume, and kills its containers if that has taken the report of lost writes from them.</summary>
-    public static T KillOnLoss<T>(IEnumerable<string> freezerFiles, Func<T> read)
-    {
-        try
-        {
-            return read();
-        }
-        catch (LostWritesException)
-        {
-            ContainerKiller.Kill(freezerFiles);
-            throw;
-        }
-    }
-
     /// <summary><see cref="Interop.WriteBack"/> for a file of a live volume.</summary>
     public static void WriteBack(SafeFileHandle live)
     {

@@ -66,6 +66,9 @@ internal sealed class TreeCapture : IDisposable
 
     public bool SharesBlocks { get; }
 
+    /// <summary>If set, this raw name is the only entry of the root that is read.</summary>
+    public string? OnlyName { get; init; }
+
     /// <summary>The result of the last pass.</summary>
     public List<TreeEntry> Entries { get; } = [];
 
@@ -162,7 +165,7 @@ internal sealed class TreeCapture : IDisposable
         ScannedEntry[] before = previous?.Children ?? [];
         List<string> names = previous is not null && previous.Stamp.Matches(status)
             ? [.. before.Select(static child => child.Entry.Name)]
-            : Interop.ListNames(directory, _buffer);
+            : ListNames(directory, place);
         ScannedEntry[] children = VisitChildren(directory, place, names, before, writers, ct);
 
         // The next pass takes the names from the children, so these must be complete.
@@ -173,6 +176,9 @@ internal sealed class TreeCapture : IDisposable
             Count = 1 + children.Sum(static child => child.Count),
         };
     }
+
+    private List<string> ListNames(SafeFileHandle directory, TreeEntry place) =>
+        place.Depth == 0 && OnlyName is { } name ? [name] : Interop.ListNames(directory, _buffer);
 
     /// <summary>The names and the children of the pass before are both in ordinal order.</summary>
     private ScannedEntry[] VisitChildren(

@@ -17,7 +17,22 @@ internal static class TreeCheckout
     /// <summary>Builds the tree of a volume, whose preallocated space comes from the pool.</summary>
     /// <returns>The regular files by inode, so that the next snapshot need not read them.</returns>
     public static Dictionary<ulong, KnownFile> Build(
-        Manifest manifest, SnapshotStore shelf, string target, VolumePool? pool, CancellationToken ct)
+        Manifest manifest, SnapshotStore shelf, string target, VolumePool? pool, CancellationToken ct) =>
+        Build(manifest, target, (above, entry) => CopyContent(above, entry, shelf, pool, ct), ct);
+
+    /// <summary>Builds a tree whose files are the content files themselves. They must belong to no snapshot.</summary>
+    public static void Link(Manifest manifest, string contents, string target, CancellationToken ct)
+    {
+        using SafeFileHandle directory = Interop.OpenDirectoryPath(contents);
+        Build(manifest, target, (above, entry) =>
+        {
+            Interop.CreateHardLink(directory, SnapshotStore.FileNameOf(entry.Content), above, entry.Name);
+            Manifest.Require(Interop.InodeOf(above, entry.Name)?.Size == entry.Size, "a file has the wrong size");
+        }, ct);
+    }
+
+    private static Dictionary<ulong, KnownFile> Build(
+        Manifest manifest, string target, Action<SafeFileHandle, TreeEntry> createFile, CancellationToken ct)
     {
         Dictionary<ulong, KnownFile> known = [];
         SafeFileHandle root = Interop.OpenDirectoryPath(target);
@@ -37,7 +52,7 @@ internal static class TreeCheckout
                 }
 
                 TreeEntry inode = entry.LinkTo == 0 ? entry : manifest.Entries[entry.LinkTo];
-                if (entry.LinkTo == 0) Create(above, entry, shelf, pool, ct);
+                if (entry.LinkTo == 0) Create(above, entry, createFile);
                 else Interop.CreateHardLink(root, inode.Path, above, entry.Name);
                 if (inode is { IsFile: true, LinkTo: 0 } && Interop.InodeOf(above, entry.Name) is { } status)
                     known[status.Number] = new KnownFile(inode, status.Changed, null);
@@ -52,15 +67,20 @@ internal static class TreeCheckout
         }
     }
 
-    private static void Create(SafeFileHandle above, TreeEntry entry, SnapshotStore shelf, VolumePool? pool, CancellationToken ct)
+    private static void CopyContent(SafeFileHandle above, TreeEntry entry, SnapshotStore shelf, VolumePool? pool, CancellationToken ct)
+    {
+        using SafeFileHandle content = shelf.Open(entry.Content), file = Interop.CreateFile(above, entry.Name);
+        Manifest.Require(RandomAccess.GetLength(content) == entry.Size, "a file has the wrong size");
+        FileRanges.Copy(content, file, ct);
+        if (entry.IsAllocated && pool is not null) Preallocation.Restore(file, entry.Size, pool);
+        KeptFlags.Apply(file, entry.Flags);
+    }
+
+    private static void Create(SafeFileHandle above, TreeEntry entry, Action<SafeFileHandle, TreeEntry> createFile)
     {
         if (entry.IsFile)
         {
-            using SafeFileHandle content = shelf.Open(entry.Content), file = Interop.CreateFile(above, entry.Name);
-            Manifest.Require(RandomAccess.GetLength(content) == entry.Size, "a file has the wrong size");
-            FileRanges.Copy(content, file, ct);
-            if (entry.IsAllocated && pool is not null) Preallocation.Restore(file, entry.Size, pool);
-            KeptFlags.Apply(file, entry.Flags);
+            createFile(above, entry);
         }
         else if (entry.IsSymbolicLink)
         {

@@ -48,7 +48,7 @@ internal sealed partial class VolumeSnapshots
         GuardAsync($"save volume {volume}", async () =>
         {
             if (snapshot is not null) await RequireSoundAsync(volume, snapshot, "/", ct);
-            bool isLive = snapshot is null && (await runningAsync(Checked(volume), ct)).Count == 0;
+            bool isLive = snapshot is null && (await RunningAsync(Checked(volume), ct)).Count == 0;
             return await WithTreeAsync(volume, snapshot, isLive, tree => RunTarAsync(
                 ["--create", "--format=posix", "--sparse", "--one-file-system", $"--directory={tree}", .. TarOptions,
                     "."],
@@ -120,7 +120,7 @@ internal sealed partial class VolumeSnapshots
         {
             if (view.Name.Split('-', 2) is not [var container, var volume]
                 || time.GetUtcNow() - view.LastWriteTimeUtc < ViewGrace) continue;
-            if ((await runningAsync(volume, ct)).Any(file => file.Contains(container, StringComparison.Ordinal)))
+            if ((await RunningAsync(volume, ct)).Any(file => file.Contains(container, StringComparison.Ordinal)))
                 continue;
 
             // A container that starts late must find nothing, rather than a part.
@@ -133,11 +133,12 @@ internal sealed partial class VolumeSnapshots
     private async Task<Manifest> CaptureAsync(string volume, SnapshotStore shelf, WorkDirectory work, CancellationToken ct)
     {
         using TreeCapture capture = new(PathOf(volume), work.Path, shelf, former: null, new Dictionary<ulong, KnownFile>(), pool, time);
-        (DateTimeOffset at, bool isConsistent, _) = await CaptureAsync(volume, capture, ct);
-        if (!isConsistent) throw new RuntimeException(DescribeBusy(volume), IsTemporary: false);
+        GroupMember member = new(volume, capture);
+        (DateTimeOffset at, _) = await CaptureAsync([member], LongestPlainPause, ct);
+        member.ThrowIfFailed();
+        if (!member.IsConsistent) throw new RuntimeException(DescribeBusy(volume), IsTemporary: false);
 
-        ManifestHead head = new(Manifest.NewId(), at, capture.Entries.Sum(static entry => entry.Size), isConsistent);
-        Manifest manifest = new(head, store.SettingsOf(volume).Labels, capture.Entries);
+        Manifest manifest = member.ToManifest(at, store.SettingsOf(volume).Labels);
         await BlockingWork.RunAsync(() => shelf.Commit(Temporary, manifest, work.Path));
         return manifest;
     }

@@ -9,7 +9,7 @@ namespace Cluster.Volumes.Snapshots;
 internal sealed partial class VolumeSnapshots
 {
     /// <summary>Smaller files have no holes worth looking for.</summary>
-    private const long MinSparseBytes = 1 << 20;
+    public const long MinSparseBytes = 1 << 20;
 
     private const int BlockBytes = 512;
 
@@ -17,10 +17,12 @@ internal sealed partial class VolumeSnapshots
 
     public VolumeGates Gates { get; } = new();
 
+    public IDataPlaces Places => new Places.DataPlaces(this, store, pool, _stages, placeUsers, time);
+
     public IDisposable Close(string volume) => Gates.Close(Checked(volume));
 
     public async Task<bool> IsInUseAsync(string volume, CancellationToken ct) =>
-        store.UsesOf(volume) < 0 || (await runningAsync(volume, ct)).Count > 0;
+        store.UsesOf(volume) < 0 || (await RunningAsync(volume, ct)).Count > 0;
 
     public bool IsPrepared(string volume) => store.IsLinked(volume) || (!pool.IsMounted && pool.CanShare);
 
@@ -33,10 +35,10 @@ internal sealed partial class VolumeSnapshots
     }
 
     public Task<IVolumeStage> StageAsync(string volume, long sizeBytes, CancellationToken ct) =>
-        GuardAsync($"restore volume {volume}", () => BlockingWork.RunAsync(() =>
+        GuardAsync(volume.Length > 0 ? $"restore volume {volume}" : "receive the backup", () => BlockingWork.RunAsync(() =>
             {
                 pool.Attach();
-                bool exists = store.Has(Checked(volume));
+                bool exists = volume.Length > 0 && store.Has(Checked(volume));
                 if (exists)
                 {
                     // Refuses a volume whose files are elsewhere.

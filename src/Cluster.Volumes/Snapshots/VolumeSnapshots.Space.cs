@@ -86,7 +86,7 @@ internal sealed partial class VolumeSnapshots
 
     private async Task RequireStoppedAsync(string volume, CancellationToken ct)
     {
-        if ((await runningAsync(volume, ct)).Count > 0)
+        if ((await RunningAsync(volume, ct)).Count > 0)
         {
             throw new RuntimeException(
                 $"volume {volume} is in use, and is copied into the pool for its first size limit: "
@@ -129,7 +129,7 @@ internal sealed partial class VolumeSnapshots
         SortedSet<string> writers = new(StringComparer.Ordinal);
         foreach (string volume in store.Named().Select(static directory => directory.Name).Where(IsInPool))
         {
-            writers.UnionWith(await runningAsync(volume, ct));
+            writers.UnionWith(await RunningAsync(volume, ct));
         }
 
         return [.. writers];

@@ -15,19 +15,14 @@ namespace Cluster.Volumes.Snapshots;
 /// <param name="store">The node's volumes.</param>
 /// <param name="pool">Holds the snapshots.</param>
 /// <param name="freezer">Pauses containers.</param>
-/// <param name="runningAsync">Returns the freezer file of each running container that uses a volume.</param>
+/// <param name="placeUsers">Finds the running containers that use a volume.</param>
 /// <param name="time">Dates the snapshots.</param>
 /// <param name="logger">Gets the durations, and failures of the pool.</param>
 internal sealed partial class VolumeSnapshots(
-    VolumeStore store, VolumePool pool, ContainerFreezer freezer,
-    Func<string, CancellationToken, Task<IReadOnlyList<string>>> runningAsync, TimeProvider time, ILogger logger)
+    VolumeStore store, VolumePool pool, ContainerFreezer freezer, IPlaceUsers placeUsers, TimeProvider time, ILogger logger)
     : IVolumeFiles
 {
-    private const int MostPasses = 5;
     private const string Preparing = "moving-into-the-pool";
-
-    /// <summary>After a pass this short, little is left for the frozen one.</summary>
-    private static readonly TimeSpan ShortPass = TimeSpan.FromMilliseconds(400);
 
     private static readonly TimeSpan NoticeablePause = TimeSpan.FromMilliseconds(200);
 
@@ -54,6 +49,7 @@ internal sealed partial class VolumeSnapshots(
     {
         Try(freezer.ThawLeftovers);
         Try(pool.Attach);
+        Try(pool.DeleteLeftWork);
         Try(store.DeleteSpares);
         Try(store.ReviewIdentities);
     }
@@ -204,7 +200,7 @@ internal sealed partial class VolumeSnapshots(
         async Task<IReadOnlyList<string>> UsersAsync(string _)
         {
             RequireUnpinned();
-            return store.UsesOf(volume) == uses ? await runningAsync(volume, ct) : ["a new container"];
+            return store.UsesOf(volume) == uses ? await RunningAsync(volume, ct) : ["a new container"];
         }
 
         void RequireUnpinned()
@@ -233,8 +229,10 @@ internal sealed partial class VolumeSnapshots(
         using HeldSnapshot? former = await HoldFormerAsync(volume, readsContent: IsTransient(name), ct);
         using TreeCapture capture = new(root, work.Path, state.Shelf, former?.Manifest, state.Known, pool, time);
         long since = time.GetTimestamp();
-        (DateTimeOffset at, bool isConsistent, TimeSpan paused) = await CaptureAsync(volume, capture, ct);
-        ManifestHead head = new(Manifest.NewId(), at, capture.Entries.Sum(static entry => entry.Size), isConsistent);
+        GroupMember member = new(volume, capture);
+        (DateTimeOffset at, TimeSpan paused) = await CaptureAsync([member], LongestPlainPause, ct);
+        member.ThrowIfFailed();
+        ManifestHead head = member.ToManifest(at, labels).Head;
         await BlockingWork.RunAsync(() =>
         {
             CapturedChecksums checksums = new(state.Shelf, former?.Manifest, capture, work.Path);
@@ -249,49 +247,16 @@ internal sealed partial class VolumeSnapshots(
         return Describe(volume, name, head);
     }
 
-    /// <summary>Repeats the last pass if a container has started during it, since that one was not frozen.</summary>
-    private async Task<(DateTimeOffset At, bool IsConsistent, TimeSpan Paused)> CaptureAsync(
-        string volume, TreeCapture capture, CancellationToken ct)
+    /// <summary>Reads trees at one instant, as <see cref="GroupCapture"/> describes. The caller has the turns of the volumes.</summary>
+    public async Task<(DateTimeOffset At, TimeSpan Paused)> CaptureAsync(
+        IReadOnlyList<GroupMember> members, TimeSpan longestPlainPass, CancellationToken ct)
     {
-        for (int attempt = 0; attempt < MostPasses; attempt++)
-        {
-            IReadOnlyList<string> running = await runningAsync(volume, ct);
-            (DateTimeOffset At, bool IsConsistent, TimeSpan Paused) result =
-                await BlockingWork.RunAsync(() => LostWritesException.KillOnLoss(running, () => Capture(capture, running, ct)));
-            if (!result.IsConsistent || !(await runningAsync(volume, ct)).Except(running).Any()) return result;
-        }
-
-        throw new RuntimeException(
-            $"containers with volume {volume} keep starting during its snapshot", IsTemporary: true);
+        GroupCapture group = new(members, placeUsers, _reserve, time, longestPlainPass);
+        await group.RunAsync(ct);
+        return (group.At, group.Paused);
     }
 
-    private (DateTimeOffset At, bool IsConsistent, TimeSpan Paused) Capture(
-        TreeCapture capture, IReadOnlyList<string> running, CancellationToken ct)
-    {
-        DateTimeOffset at = time.GetUtcNow();
-        if (running.Count == 0)
-        {
-            capture.Pass(Writers.None, ct);
-            return (at, true, TimeSpan.Zero);
-        }
-
-        TimeSpan last = TimeSpan.MaxValue;
-        for (int pass = 0; pass < MostPasses && last > ShortPass; pass++)
-        {
-            (long since, TimeSpan before) = (time.GetTimestamp(), last);
-            capture.Pass(Writers.Running, ct);
-            last = time.GetElapsedTime(since);
-            if (last * 1.3 > before) break; // more passes gain nothing
-        }
-
-        if (!capture.SharesBlocks && last > LongestPlainPause) return (at, false, TimeSpan.Zero);
-        TimeSpan paused = _reserve.WhileFrozen(running, capture.Flush, limit =>
-        {
-            at = time.GetUtcNow();
-            capture.Pass(Writers.Frozen, limit);
-        }, ct);
-        return (at, true, paused);
-    }
+    private async Task<IReadOnlyList<string>> RunningAsync(string volume, CancellationToken ct) => (await placeUsers.FindAsync([volume], ct))[0];
 
     /// <summary>Restores a snapshot under another name, where it is another volume.</summary>
     private Task<bool> RestoreAsync(string volume, string name, string target, int uses, CancellationToken ct) =>
@@ -349,7 +314,7 @@ internal sealed partial class VolumeSnapshots(
         store.RequireReachable(volume);
         if (store.Has(volume)) PathOf(volume);
         int uses = store.UsesOf(volume);
-        return uses >= 0 && (await runningAsync(volume, ct)).Count == 0 ? uses : throw InUse(volume);
+        return uses >= 0 && (await RunningAsync(volume, ct)).Count == 0 ? uses : throw InUse(volume);
     }
 
     public string PathOf(string volume)
@@ -376,20 +341,28 @@ internal sealed partial class VolumeSnapshots(
 
     private Task<T> InTurnAsync<T>(
         string volume, string what, Func<VolumeState, Task<T>> workAsync, CancellationToken ct) =>
-        GuardAsync($"{what} volume {volume}", async () =>
+        GuardAsync($"{what} volume {volume}", () => InTurnsAsync([volume], () => workAsync(StateOf(volume)), ct));
+
+    /// <summary>Takes the turns in the order of the names, so that two groups cannot wait for each other.</summary>
+    public async Task<T> InTurnsAsync<T>(IEnumerable<string> volumes, Func<Task<T>> workAsync, CancellationToken ct)
+    {
+        List<SemaphoreSlim> taken = [];
+        try
         {
-            VolumeState state = StateOf(volume);
-            await state.Turn.WaitAsync(ct);
-            try
+            foreach (SemaphoreSlim turn in volumes.Distinct().Order(StringComparer.Ordinal).Select(volume => StateOf(volume).Turn))
             {
-                await Task.Run(pool.Attach, ct);
-                return await workAsync(state);
+                await turn.WaitAsync(ct);
+                taken.Add(turn);
             }
-            finally
-            {
-                state.Turn.Release();
-            }
-        });
+
+            await Task.Run(pool.Attach, ct);
+            return await workAsync();
+        }
+        finally
+        {
+            taken.ForEach(static turn => turn.Release());
+        }
+    }
 
     private bool Try(Action work)
     {

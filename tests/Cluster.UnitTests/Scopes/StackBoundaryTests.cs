@@ -362,6 +362,7 @@ public sealed class StackBoundaryTests : IAsyncLifetime
                 Path = "/",
             },
             new() { Action = VolumeAction.Take, Volume = "canary_data" },
+            new() { Action = VolumeAction.Measure, Places = { "staging_data", "canary_data" } },
             new()
             {
                 Action = VolumeAction.Restore,

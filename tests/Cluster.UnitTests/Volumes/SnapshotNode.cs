@@ -13,10 +13,11 @@ using Xunit;
 namespace Cluster.UnitTests.Volumes;
 
 /// <summary>The volumes and snapshots of one node in a temporary directory, without containerd.</summary>
-internal sealed class SnapshotNode : ISnapshotSource, IProgress<(long Done, long Total)>, IDisposable
+internal sealed class SnapshotNode : ISnapshotSource, IPlaceUsers, IProgress<(long Done, long Total)>, IDisposable
 {
     private readonly VolumeStore _store;
     private readonly ContainerFreezer _freezer;
+    private readonly ObservedClock _time = new();
 
     /// <param name="usesImage">Allows the pool an image.</param>
     /// <param name="root">An empty directory for the volumes, instead of a temporary one.</param>
@@ -56,11 +57,29 @@ internal sealed class SnapshotNode : ISnapshotSource, IProgress<(long Done, long
 
     public VolumeSnapshots Restart()
     {
-        Snapshots = new VolumeSnapshots(
-            _store, Pool, _freezer, (_, _) => Task.FromResult<IReadOnlyList<string>>([.. Running]), TimeProvider.System,
-            NullLogger.Instance);
+        Snapshots = new VolumeSnapshots(_store, Pool, _freezer, this, _time, NullLogger.Instance);
         Snapshots.Resume();
         return Snapshots;
+    }
+
+    /// <summary>
+    /// Runs a container that writes the same growing number to each file. It does so whenever a snapshot reads the clock
+    /// while it is not frozen, so the files of a snapshot are equal only if they are from one pause.
+    /// </summary>
+    public void StartWriter(params string[] files)
+    {
+        string freezer = Path.Combine(RunDirectory, "freezer.state");
+        File.WriteAllText(freezer, "THAWED");
+        Running.Add(freezer);
+        int number = 0;
+        _time.OnRead = () =>
+        {
+            if (Running.Contains(freezer) && File.ReadAllText(freezer).Trim() == "THAWED")
+            {
+                number++;
+                Array.ForEach(files, file => File.WriteAllText(file, $"{number}"));
+            }
+        };
     }
 
     /// <summary>Runs a shell script in a volume, which is created if necessary.</summary>
@@ -104,6 +123,11 @@ internal sealed class SnapshotNode : ISnapshotSource, IProgress<(long Done, long
         await again.WriteAsync(Tamper(plain.ToArray()), ct);
     }
 
+    public Task<IReadOnlyList<IReadOnlyList<string>>> FindAsync(IReadOnlyList<string> places, CancellationToken ct) =>
+        Task.FromResult<IReadOnlyList<IReadOnlyList<string>>>([.. places.Select(_ => Running.ToArray())]);
+
+    public Task<bool> IsMountedAsync(string path, CancellationToken ct) => Task.FromResult(Running.Count > 0);
+
     public void Report((long Done, long Total) value) => Fetched = value.Done;
 
     public void Dispose()
@@ -113,5 +137,16 @@ internal sealed class SnapshotNode : ISnapshotSource, IProgress<(long Done, long
         FileTrees.Delete(RunDirectory);
         _freezer.Dispose();
         _store.Dispose();
+    }
+
+    private sealed class ObservedClock : TimeProvider
+    {
+        public Action? OnRead { get; set; }
+
+        public override DateTimeOffset GetUtcNow()
+        {
+            OnRead?.Invoke();
+            return base.GetUtcNow();
+        }
     }
 }

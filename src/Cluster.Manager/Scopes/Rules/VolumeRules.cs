@@ -1,4 +1,5 @@
 using Cluster.Api.V1;
+using Cluster.Manager.Volumes;
 using Google.Protobuf;
 
 namespace Cluster.Manager.Scopes.Rules;
@@ -112,6 +113,11 @@ internal static class VolumeRules
             return Denial.Of($"the volume action {request.Action} is only for identities without a scope");
         }
 
+        if (VolumeAccess.ReachesHost(request))
+        {
+            return Denial.Of("the paths of a node are only for administrators without a scope");
+        }
+
         bool hasForeignId =
             request.VolumeId.Length > 0
             && view.Store.GetVolume(new(ScopedView.IdOf(request.VolumeId)))?.Name != request.Volume;
@@ -136,11 +142,12 @@ internal static class VolumeRules
                 or VolumeAction.Verify
                 or VolumeAction.AcceptDamage
                 or VolumeAction.Limit
+                or VolumeAction.Measure
                 or VolumeAction.Close
                 or VolumeAction.Prepare;
 
     private static string[] NamesIn(VolumeRequest request) =>
-        request.NewVolume.Length > 0 ? [request.Volume, request.NewVolume] : [request.Volume];
+        request.NewVolume.Length > 0 ? [.. VolumeAccess.PlacesOf(request), request.NewVolume] : [.. VolumeAccess.PlacesOf(request)];
 
     private static VolumeRequest? Parse(ExecStart start)
     {

@@ -1,0 +1,115 @@
+using Cluster.Containers.Mounts;
+using Cluster.Volumes.Pool;
+using Cluster.Volumes.Snapshots;
+
+namespace Cluster.Volumes.Places;
+
+/// <summary>
+/// The views of one request. They are in one work directory of the pool, so the next start of the daemon deletes what
+/// a crash leaves. A place that fails gets an error, and the others still get their views.
+/// </summary>
+internal sealed class ViewGroup(WorkDirectory work, VolumePool pool, TimeProvider time) : IPlaceViews
+{
+    private readonly Dictionary<string, PlaceView> _results = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, ViewDraft> _drafts = new(StringComparer.Ordinal);
+
+    public IReadOnlyList<PlaceView> Views { get; private set; } = [];
+
+    public IReadOnlyList<GroupMember> Members => [.. _drafts.Values.Select(static draft => draft.Member)];
+
+    private string Root => Path.Combine(work.Path, "views");
+
+    /// <summary>Finds the places, and prepares their captures. Blocks on the disk.</summary>
+    public void Open(IReadOnlyList<string> names, PlaceFinder finder)
+    {
+        Directory.CreateDirectory(Root);
+        Dictionary<string, DataPlace> places = new(StringComparer.Ordinal);
+        foreach (string name in names.Distinct())
+        {
+            Try(name, () => places[name] = finder.Find(name) ?? throw new IOException("it does not exist on this node"));
+        }
+
+        foreach ((string name, DataPlace place) in places)
+        {
+            Try(name, () =>
+            {
+                RequireComplete(place, places.Values);
+                _drafts[name] = new ViewDraft(place, Path.Combine(Root, $"{_drafts.Count}"), pool, time);
+            });
+        }
+    }
+
+    /// <summary>Builds the trees after the capture. Blocks on the disk.</summary>
+    public void Build(IReadOnlyList<string> names, Func<string, string> describeBusy, CancellationToken ct)
+    {
+        foreach ((string name, ViewDraft draft) in _drafts)
+        {
+            Try(name, () =>
+            {
+                draft.Member.ThrowIfFailed();
+                _results[name] = draft.Member.IsConsistent ? draft.Build(name, ct) : new PlaceView(name) { Error = describeBusy(name) };
+            });
+            draft.Dispose();
+
+            // The copies of a failed place may be what has filled the disk.
+            if (_results[name].Error.Length > 0)
+            {
+                FileTrees.Delete(draft.Folder);
+            }
+        }
+
+        _drafts.Clear();
+        Views = [.. names.Select(name => _results[name])];
+    }
+
+    public async ValueTask DisposeAsync() =>
+        await VolumeSnapshots.GuardAsync("delete the views", () => BlockingWork.RunAsync(() =>
+        {
+            using (work)
+            {
+                foreach (ViewDraft draft in _drafts.Values)
+                {
+                    draft.Dispose();
+                }
+
+                // A container that starts late must find nothing, rather than a part.
+                if (Directory.Exists(Root))
+                {
+                    Interop.Rename(Root, Root + "-ended");
+                }
+            }
+
+            return true;
+        }));
+
+    /// <summary>A container sees the mounts below a bind source, but a capture stays on one file system.</summary>
+    private void RequireComplete(DataPlace place, IEnumerable<DataPlace> all)
+    {
+        if (!place.IsHostPath)
+        {
+            return;
+        }
+
+        if (HostPath.Contains(place.Root.Path, HostPath.Find(pool.Root)!.Path))
+        {
+            throw new IOException("it contains the node's volumes and snapshots: mount a directory that has only the service's data");
+        }
+
+        if (place.Root.FindMounts().Except(all.Select(static other => other.Root.Path)).FirstOrDefault() is { } mount)
+        {
+            throw new IOException($"another file system is mounted at {mount}, whose files would be missing: give it a bind mount of its own");
+        }
+    }
+
+    private void Try(string name, Action step)
+    {
+        try
+        {
+            step();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException or RuntimeException)
+        {
+            _results[name] = new PlaceView(name) { Error = $"cannot take a snapshot of {DataPlaces.Describe(name)}: {e.Message}" };
+        }
+    }
+}

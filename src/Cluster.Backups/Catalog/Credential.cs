@@ -7,52 +7,71 @@ namespace Cluster.Backups.Catalog;
 /// <summary>One of the things that open a repository.</summary>
 /// <param name="File">The name under which a job gets it as a secret.</param>
 /// <param name="Flag">The flag that names a file with it.</param>
+/// <param name="SecretFlag">The flag that names a secret with it.</param>
 /// <param name="Prefix">How the addresses begin that need it.</param>
 /// <param name="Description">What it is.</param>
-internal sealed record Credential(string File, string Flag, string Prefix, string Description)
+internal sealed record Credential(string File, string Flag, string SecretFlag, string Prefix, string Description)
 {
     public static readonly Credential Password = new(
-        BackupScripts.PasswordFile,
+        BackupJobLayout.PasswordFile,
         "--password-file",
+        "--secret",
         "",
         "the repository's password"
     );
 
     public static readonly Credential S3Key = new(
-        BackupScripts.S3KeyFile,
+        BackupJobLayout.S3KeyFile,
         "--s3-key-file",
+        "--s3-secret",
         "s3:",
         "ACCESS_KEY:SECRET_KEY for S3"
     );
 
     public static readonly Credential SshKey = new(
-        BackupScripts.SshKeyFile,
+        BackupJobLayout.SshKeyFile,
         "--ssh-key-file",
+        "--ssh-key-secret",
         SftpAddress.Prefix,
         "the private SSH key for SFTP, without a passphrase"
     );
 
     public static readonly Credential HostKey = new(
-        BackupScripts.HostKeyFile,
+        BackupJobLayout.HostKeyFile,
         "--host-key-file",
+        "--host-key-secret",
         SftpAddress.Prefix,
         "the public key of the SFTP server, as ssh-keyscan prints it"
     );
 
     public static readonly ImmutableArray<Credential> All = [Password, S3Key, SshKey, HostKey];
 
+    /// <summary>For a message of the engine, which does not know where the credential came from.</summary>
+    public string Flags => $"{Flag} or {SecretFlag}";
+
     public static IEnumerable<Credential> NeededFor(string address) =>
         All.Where(credential => address.StartsWith(credential.Prefix, StringComparison.Ordinal));
+
+    /// <summary>Reads what a repository needs from the directory in which a job gets its secrets.</summary>
+    public static Dictionary<Credential, byte[]> ReadSecrets(string location, string directory) =>
+        NeededFor(location)
+            .ToDictionary(static one => one, one => System.IO.File.ReadAllBytes(Path.Combine(directory, one.File)));
 
     /// <summary>Returns the repository as jobs use it.</summary>
     /// <param name="address">The repository's address.</param>
     /// <param name="secrets">The names of the secrets with its credentials.</param>
-    public static BackupRepository RepositoryOf(string address, IReadOnlyDictionary<Credential, string> secrets) =>
-        new(address, secrets[Password], secrets.GetValueOrDefault(S3Key, ""), VolumeSnapshotNames.ResticImage)
+    public static BackupRepository RepositoryOf(string address, IReadOnlyDictionary<Credential, string> secrets)
+    {
+        string password = secrets.GetValueOrDefault(Password)
+            ?? throw new CliException(
+                $"{Password.SecretFlag} is missing: it names the secret with {Password.Description}; give it, or {Password.Flag}"
+            );
+        return new(address, password, secrets.GetValueOrDefault(S3Key, ""), VolumeSnapshotNames.ResticImage)
         {
             SshKeySecret = secrets.GetValueOrDefault(SshKey, ""),
             HostKeySecret = secrets.GetValueOrDefault(HostKey, ""),
         };
+    }
 
     public CliException Missing() => new($"{Flag} is missing: it names a file with {Description}");
 }

@@ -7,7 +7,8 @@ namespace Cluster.Backups.Catalog;
 /// <summary>Stores the credentials of a repository as secrets, through which jobs get them.</summary>
 internal sealed class CredentialSecrets(DaemonConnection daemon)
 {
-    private readonly List<string> _created = [];
+    /// <summary>The name for each id.</summary>
+    private readonly Dictionary<string, string> _created = [];
 
     /// <param name="name">The secret's name, which must be free.</param>
     /// <param name="content">The credential.</param>
@@ -30,11 +31,40 @@ internal sealed class CredentialSecrets(DaemonConnection daemon)
             id => daemon.Control.CreateFileAsync(new() { RequestId = id, Spec = spec }, daemon.Soon(ct)),
             ct
         );
-        _created.Add(response.File.Id);
+        _created[response.File.Id] = name;
+    }
+
+    /// <summary>Creates a secret with a new name, and returns that.</summary>
+    public async Task<string> CreateAsync(Credential credential, byte[] content, CancellationToken ct)
+    {
+        string name = $"backup-{credential.File}-{daemon.NewName()[^6..]}";
+        await CreateAsync(name, content, label: null, ct);
+        return name;
+    }
+
+    /// <summary>Leaves the secrets that exist so far to a job that outlives the command.</summary>
+    public void Keep() => _created.Clear();
+
+    /// <summary>Runs work, and then removes the secrets that it has created and not kept. Names those that stay.</summary>
+    public async Task UseAsync(Func<Task> work, TextWriter warnings)
+    {
+        try
+        {
+            await work();
+        }
+        finally
+        {
+            foreach (string id in await RemoveAsync(_created.Keys))
+            {
+                await warnings.WriteLineAsync(
+                    $"warning: a secret is left: remove it with 'cluster secret rm {_created[id]}'"
+                );
+            }
+        }
     }
 
     /// <summary>Removes the secrets that this instance has created, as far as that is possible now.</summary>
-    public Task RemoveCreatedAsync() => RemoveAsync(_created);
+    public Task RemoveCreatedAsync() => RemoveAsync(_created.Keys);
 
     /// <summary>Removes the secrets with the label, as far as that is possible now.</summary>
     public async Task RemoveLabelledAsync(string label, CancellationToken ct)
@@ -45,8 +75,10 @@ internal sealed class CredentialSecrets(DaemonConnection daemon)
         );
     }
 
-    private async Task RemoveAsync(IEnumerable<string> ids)
+    /// <summary>Returns the ids of the secrets that stay.</summary>
+    private async Task<List<string>> RemoveAsync(IEnumerable<string> ids)
     {
+        List<string> left = [];
         foreach (string id in ids)
         {
             RemoveFileRequest request = new()
@@ -62,7 +94,10 @@ internal sealed class CredentialSecrets(DaemonConnection daemon)
             catch (RpcException)
             {
                 // A job that is stopping still uses it. A secret that stays does no harm.
+                left.Add(id);
             }
         }
+
+        return left;
     }
 }

@@ -1,30 +1,30 @@
-using System.Diagnostics;
 using System.Text;
 using Cluster.Backups.Volumes;
-using Cluster.Model.Volumes;
 
 namespace Cluster.Backups.Catalog;
 
 /// <summary>
-/// Works on a repository with this machine's restic, so it needs no cluster. The credentials are in a private
-/// directory in memory until it is disposed. Failures are <see cref="CliException"/>s.
+/// The engine of all backups: works on a repository with this machine's restic, so it needs no cluster. The credentials
+/// are in a private directory in memory until it is disposed. Failures are <see cref="CliException"/>s.
 /// </summary>
 internal sealed class LocalRepository : IDisposable
 {
     /// <summary>How long a command that has failed or is interrupted tries to remove its lock.</summary>
     public static readonly TimeSpan UnlockTimeout = TimeSpan.FromSeconds(20);
 
-    private const string Memory = "/dev/shm";
-    private const int MaxTriesToExpire = 12;
+    /// <summary>How long a repository may take to answer the first question.</summary>
+    public static readonly TimeSpan OpenTimeout = TimeSpan.FromMinutes(1);
 
-    private static readonly TimeSpan OpenTimeout = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan LockRetryPeriod = TimeSpan.FromSeconds(5);
+    /// <summary>About one minute.</summary>
+    private const int MaxTriesToDelete = 15;
 
-    private readonly CliContext _context;
+    /// <summary>About five minutes, because the jobs of several volumes often start together.</summary>
+    private const int MaxTriesToExpire = 50;
+
+    private readonly TimeProvider _time;
     private readonly string _address;
-    private readonly string _directory;
-    private readonly List<string> _options = [];
-    private readonly Dictionary<string, string> _variables = [];
+    private readonly ResticRunner _restic;
+    private readonly RepositoryInitializer _initializer;
 
     /// <param name="context">Supplies the time and the environment.</param>
     /// <param name="address">What users call the repository.</param>
@@ -37,51 +37,37 @@ internal sealed class LocalRepository : IDisposable
         IReadOnlyDictionary<Credential, byte[]> credentials
     )
     {
-        // Other systems have no directory in memory for the credentials.
-        if (!OperatingSystem.IsLinux())
-        {
-            throw new CliException($"only a Linux machine can read {address} directly: run this command on a node");
-        }
-
-        _context = context;
+        _time = context.Time;
         _address = address;
-        _directory = Path.Combine(Memory, $"cluster-backup-{context.Ids.Next():x}");
-        Dictionary<string, byte[]> files = new() { ["password"] = credentials[Credential.Password] };
-        _variables["RESTIC_REPOSITORY"] = location;
-        _variables["RESTIC_PASSWORD_FILE"] = Path.Combine(_directory, "password");
-        if (location.StartsWith(Credential.S3Key.Prefix, StringComparison.Ordinal))
+        _restic = new ResticRunner(context, address, location, credentials);
+        _initializer = new RepositoryInitializer(_restic, location, context.Time);
+    }
+
+    public void Dispose() => _restic.Dispose();
+
+    /// <summary>Fails unless the repository responds in time and the password fits.</summary>
+    public Task RequireAsync(CancellationToken ct) =>
+        WithinOpenTimeoutAsync(token => _restic.ReadAllAsync(["cat", "config"], token), ct);
+
+    /// <summary>Runs work that writes to the repository, after creating it where there is none.</summary>
+    /// <param name="mustExist">Fails with an exit code of its own instead of creating the repository.</param>
+    /// <param name="writeAsync">The work.</param>
+    /// <param name="ct">Stops restic.</param>
+    public async Task CreateAndRunAsync(bool mustExist, Func<Task> writeAsync, CancellationToken ct)
+    {
+        bool isNew = await WithinOpenTimeoutAsync(token => _initializer.EnsureAsync(mustExist, token), ct);
+        await writeAsync();
+        if (isNew && (await ListIdsAsync("keys", ct)).Length > 1)
         {
-            UseS3Key(Encoding.UTF8.GetString(credentials[Credential.S3Key]));
-        }
-        else if (location.StartsWith(SftpAddress.Prefix, StringComparison.Ordinal))
-        {
-            string ssh = SftpAddress.Parse(location).SshCommand;
-            _options.Add("--option=sftp.command=" + ssh.Replace("/tmp/", $"{_directory}/", StringComparison.Ordinal));
-            files["key"] = [.. credentials[Credential.SshKey], (byte)'\n'];
-            files["known_hosts"] = KnownHostsOf(Encoding.UTF8.GetString(credentials[Credential.HostKey]));
-        }
-        else if (!location.StartsWith('/'))
-        {
-            throw new CliException(
-                $"'{address}' cannot be read from here: give /DIRECTORY, s3:https://SERVER/BUCKET or "
-                    + "sftp:USER@SERVER:/PATH; mount an NFS share on each node, and give its directory"
+            throw _restic.Explain(
+                "two jobs have created this repository at once and damaged it: use an empty location"
             );
-        }
-
-        if (context.Environment("RESTIC_CACHE_DIR") is null)
-        {
-            _options.Add("--no-cache");
-        }
-
-        Directory.CreateDirectory(_directory, WholeFile.Private | UnixFileMode.UserExecute);
-        foreach ((string name, byte[] content) in files)
-        {
-            File.WriteAllBytes(Path.Combine(_directory, name), content);
-            File.SetUnixFileMode(Path.Combine(_directory, name), WholeFile.Private);
         }
     }
 
-    public void Dispose() => Directory.Delete(_directory, recursive: true);
+    /// <summary>Proves that the repository is writable, by taking a lock. One that another job has locked passes.</summary>
+    public Task CheckWritableAsync(CancellationToken ct) =>
+        _restic.RunLockingAsync(new(["cat", "config"]), maxTries: 1, ct);
 
     /// <summary>Lists the repository, and gives up early if it does not respond at all.</summary>
     public async Task<BackupCatalog> OpenAsync(CancellationToken ct)
@@ -91,17 +77,13 @@ internal sealed class LocalRepository : IDisposable
         try
         {
             // A long list takes long, too, so only a short question can tell that the server is silent.
-            await Task.WhenAny(listing, Task.Delay(OpenTimeout / 4, _context.Time, ending.Token));
+            await Task.WhenAny(listing, Task.Delay(OpenTimeout / 4, _time, ending.Token));
             if (!listing.IsCompleted)
             {
-                await ReadAllAsync(["cat", "config"], ending.Token).WaitAsync(OpenTimeout, _context.Time, ct);
+                await RequireAsync(ct);
             }
 
             return await listing;
-        }
-        catch (TimeoutException)
-        {
-            throw new CliException($"the repository {_address} does not respond");
         }
         finally
         {
@@ -110,29 +92,26 @@ internal sealed class LocalRepository : IDisposable
         }
     }
 
-    public async Task<BackupCatalog> ListAsync(CancellationToken ct)
-    {
-        byte[] json = await ReadAllAsync(["snapshots", "--json"], ct);
-        return new BackupCatalog(VolumeBackup.ParseList(Encoding.UTF8.GetString(json)));
-    }
+    public async Task<BackupCatalog> ListAsync(CancellationToken ct) =>
+        new(VolumeBackup.ParseList(await ListAsJsonAsync(filters: [], ct)));
 
     /// <summary>Returns the ids of restic's files of a type, such as <c>index</c>.</summary>
     public async Task<string[]> ListIdsAsync(string type, CancellationToken ct) =>
         Encoding
-            .UTF8.GetString(await ReadAllAsync(["list", "--quiet", type], ct))
+            .UTF8.GetString(await _restic.ReadAllAsync(["list", "--quiet", type], ct))
             .Split('\n', StringSplitOptions.RemoveEmptyEntries);
 
     /// <summary>Returns the file of a snapshot that <see cref="WriteAsync"/> has made.</summary>
     public Task<byte[]> ReadAsync(VolumeBackup snapshot, string file, CancellationToken ct) =>
-        ReadAllAsync(["dump", snapshot.Id, $"/{file}"], ct);
+        _restic.ReadAllAsync(["dump", snapshot.Id, $"/{file}"], ct);
+
+    /// <summary>Returns the output of <c>restic snapshots --json</c> with these filters.</summary>
+    public async Task<string> ListAsJsonAsync(IEnumerable<string> filters, CancellationToken ct) =>
+        Encoding.UTF8.GetString(await _restic.ReadAllAsync(["snapshots", "--json", .. filters], ct));
 
     /// <summary>Streams the file of a snapshot that <see cref="WriteAsync"/> has made.</summary>
-    public async Task ReadAsync(
-        VolumeBackup snapshot,
-        string file,
-        Func<Stream, Task> readAsync,
-        CancellationToken ct
-    ) => Require(await RunAsync(["dump", "--no-lock", snapshot.Id, $"/{file}"], writeAsync: null, readAsync, ct));
+    public Task ReadAsync(VolumeBackup snapshot, string file, Func<Stream, Task> readAsync, CancellationToken ct) =>
+        _restic.RunAsync(new(["dump", "--no-lock", snapshot.Id, $"/{file}"]) { ReadAsync = readAsync }, ct);
 
     /// <summary>Saves one file as a snapshot. The writer may be called again while the repository is locked.</summary>
     public async Task WriteAsync(
@@ -151,138 +130,72 @@ internal sealed class LocalRepository : IDisposable
             $"--host={BackupCatalog.Host}",
             $"--tag={string.Join(',', tags)}",
         ];
-        await RunLockingAsync(arguments, writeAsync, maxTries: int.MaxValue, ct);
+        await _restic.RunLockingAsync(new(arguments) { WriteAsync = writeAsync }, maxTries: int.MaxValue, ct);
+    }
+
+    /// <summary>Saves a directory as a snapshot, and returns restic's summary.</summary>
+    public async Task<string> SaveAsync(string directory, string host, IEnumerable<string> tags, CancellationToken ct)
+    {
+        string summary = "";
+
+        // A file can change while its size and modification time stay, and a volume's snapshot has no other metadata
+        // to compare. So --force reads all files.
+        ResticCall call = new(["backup", "--force", $"--host={host}", $"--tag={string.Join(',', tags)}", directory])
+        {
+            ReadAsync = ReadSummaryAsync,
+        };
+        await _restic.RunLockingAsync(call, maxTries: int.MaxValue, ct);
+        return summary;
+
+        async Task ReadSummaryAsync(Stream output)
+        {
+            using StreamReader reader = new(output, leaveOpen: true);
+            summary = await reader.ReadToEndAsync(ct);
+        }
+    }
+
+    /// <summary>Writes the files of a snapshot to the paths from which they were saved.</summary>
+    /// <param name="id">The snapshot.</param>
+    /// <param name="started">Gets the id of the process that writes them.</param>
+    /// <param name="ct">Stops restic.</param>
+    public async Task RestoreAsync(string id, Action<int> started, CancellationToken ct)
+    {
+        byte[] help = await _restic.ReadAllAsync(["restore", "--help"], ct);
+        string[] sparse = help.AsSpan().IndexOf("--sparse"u8) >= 0 ? ["--sparse"] : [];
+        await _restic.RunAsync(
+            new(["restore", "--no-lock", .. sparse, "--target=/", "--", id]) { Started = started },
+            ct
+        );
     }
 
     /// <summary>Deletes snapshots and frees their space. Returns false if others keep the repository locked.</summary>
     public Task<bool> DeleteAsync(IEnumerable<VolumeBackup> snapshots, CancellationToken ct) =>
-        RunLockingAsync(
-            ["forget", "--quiet", "--prune", .. snapshots.Select(static snapshot => snapshot.Id)],
-            writeAsync: null,
-            MaxTriesToExpire,
-            ct
-        );
+        ForgetAsync(snapshots.Select(static snapshot => snapshot.Id), MaxTriesToDelete, ct);
 
-    /// <summary>Accepts the lines of ssh-keyscan, of known_hosts and of a .pub file.</summary>
-    private static byte[] KnownHostsOf(string text)
-    {
-        StringBuilder known = new();
-        foreach (string line in text.Split('\n'))
-        {
-            string[] words = line.Split([' ', '\t', '\r'], StringSplitOptions.RemoveEmptyEntries);
-            int type = Array.FindLastIndex(words[..Math.Min(words.Length, 2)], IsKeyType);
-            if (type >= 0 && type + 1 < words.Length)
-            {
-                known.AppendJoin(' ', BackupScripts.HostKeyAlias, words[type], words[type + 1]).Append('\n');
-            }
-        }
-
-        return known.Length > 0
-            ? Encoding.UTF8.GetBytes(known.ToString())
-            : throw new CliException($"{Credential.HostKey.Flag} has no public key: use the output of ssh-keyscan");
-
-        static bool IsKeyType(string word) =>
-            word.StartsWith("ssh-", StringComparison.Ordinal) || word.StartsWith("ecdsa-", StringComparison.Ordinal);
-    }
-
-    private static Task IgnoreAsync(Stream output) => Task.CompletedTask;
-
-    /// <summary>Without a key, restic would ask the metadata service of the machine's cloud for one.</summary>
-    private void UseS3Key(string text)
-    {
-        if (text.Trim().Split(':', 2) is not [{ Length: > 0 } id, { Length: > 0 } key])
-        {
-            throw new CliException($"{Credential.S3Key.Flag} must contain ACCESS_KEY:SECRET_KEY");
-        }
-
-        _variables["AWS_ACCESS_KEY_ID"] = id;
-        _variables["AWS_SECRET_ACCESS_KEY"] = key;
-    }
-
-    private async Task<byte[]> ReadAllAsync(string[] arguments, CancellationToken ct)
-    {
-        using MemoryStream content = new();
-        Require(await RunAsync(["--no-lock", .. arguments], null, output => output.CopyToAsync(content, ct), ct));
-        return content.ToArray();
-    }
-
-    private async Task<bool> RunLockingAsync(
-        string[] arguments,
-        Func<Stream, Task>? writeAsync,
-        int maxTries,
+    /// <summary>The same for the snapshots of a host that have all these tags, and that no option keeps.</summary>
+    public Task<bool> ExpireAsync(
+        string host,
+        IEnumerable<string> tags,
+        IEnumerable<string> keep,
         CancellationToken ct
-    )
+    ) => ForgetAsync([$"--host={host}", $"--tag={string.Join(',', tags)}", .. keep], MaxTriesToExpire, ct);
+
+    private Task<bool> ForgetAsync(IEnumerable<string> selection, int maxTries, CancellationToken ct) =>
+        _restic.RunLockingAsync(new(["forget", "--quiet", "--prune", .. selection]), maxTries, ct);
+
+    private async Task<T> WithinOpenTimeoutAsync<T>(Func<CancellationToken, Task<T>> askAsync, CancellationToken ct)
     {
+        using CancellationTokenSource limit = new(OpenTimeout, _time);
+        using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(ct, limit.Token);
         try
         {
-            for (int tries = 0; tries < maxTries; tries++)
-            {
-                string? error = await RunAsync(arguments, writeAsync, IgnoreAsync, ct);
-                if (error?.Contains("already locked", StringComparison.Ordinal) != true)
-                {
-                    Require(error);
-                    return true;
-                }
-
-                Require(await RemoveStaleLocksAsync(ct));
-                await Task.Delay(LockRetryPeriod, _context.Time, ct);
-            }
-
-            return false;
+            return await askAsync(ending.Token);
         }
-        catch
+        catch (OperationCanceledException) when (!ct.IsCancellationRequested)
         {
-            // restic leaves its lock behind if it is killed, or interrupted just after it has taken it.
-            using CancellationTokenSource limit = new(UnlockTimeout, _context.Time);
-            await ((Task)RemoveStaleLocksAsync(limit.Token)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            throw;
+            throw new CliException(
+                $"the repository {_address} does not respond: timed out after {OpenTimeout.TotalSeconds} s"
+            );
         }
-    }
-
-    /// <summary>A lock is stale if its process has ended under this host name, or else after 30 minutes.</summary>
-    private Task<string?> RemoveStaleLocksAsync(CancellationToken ct) =>
-        RunAsync(["unlock", "--quiet"], writeAsync: null, IgnoreAsync, ct);
-
-    private Task<string?> RunAsync(
-        string[] arguments,
-        Func<Stream, Task>? writeAsync,
-        Func<Stream, Task> readAsync,
-        CancellationToken ct
-    )
-    {
-        ProcessStartInfo start = new("restic", [.. _options, .. arguments]);
-
-        // The user's own settings for restic would take precedence over the flags.
-        foreach (string name in (string[])["RESTIC_PASSWORD", "RESTIC_PASSWORD_COMMAND", "RESTIC_REPOSITORY_FILE"])
-        {
-            start.Environment.Remove(name);
-        }
-
-        foreach ((string name, string value) in _variables)
-        {
-            start.Environment[name] = value;
-        }
-
-        return ResticProcess.RunAsync(start, writeAsync, readAsync, _context.Time, ct);
-    }
-
-    private void Require(string? error)
-    {
-        if (error is null)
-        {
-            return;
-        }
-
-        string sshLog = Path.Combine(_directory, BackupScripts.SshErrorsFile);
-        if (File.Exists(sshLog) && File.ReadAllLines(sshLog) is [.., var reason])
-        {
-            error = $"{error} ({reason.Trim()})";
-        }
-
-        throw new CliException(
-            error.Contains("wrong password", StringComparison.Ordinal)
-                ? $"wrong password for the repository {_address}"
-                : $"repository {_address}: {error}"
-        );
     }
 }

@@ -13,15 +13,13 @@ internal static class ResticProcess
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(5);
 
     /// <param name="start">The command line and environment.</param>
-    /// <param name="writeAsync">Writes standard input, or is null. If it fails, restic saves nothing.</param>
-    /// <param name="readAsync">Reads standard output.</param>
+    /// <param name="call">Deals with the input and the output.</param>
     /// <param name="time">Measures how long restic may take to stop.</param>
     /// <param name="ct">Stops restic.</param>
     /// <returns>Null on success, else restic's last words.</returns>
     public static async Task<string?> RunAsync(
         ProcessStartInfo start,
-        Func<Stream, Task>? writeAsync,
-        Func<Stream, Task> readAsync,
+        ResticCall call,
         TimeProvider time,
         CancellationToken ct
     )
@@ -30,9 +28,10 @@ internal static class ResticProcess
         using Process restic = PipedProcess.Start(start, "install it (Debian: apt-get install restic)");
         try
         {
+            call.Started?.Invoke(restic.Id);
             Task<string> errors = restic.StandardError.ReadToEndAsync(CancellationToken.None);
-            Task reading = ReadAsync(restic, readAsync, time, ct);
-            await WriteAsync(restic, writeAsync, time).WaitAsync(ct);
+            Task reading = ReadAsync(restic, call.ReadAsync, time, ct);
+            await WriteAsync(restic, call.WriteAsync, time).WaitAsync(ct);
             await reading.WaitAsync(ct);
             await restic.WaitForExitAsync(ct);
             ct.ThrowIfCancellationRequested();
@@ -45,11 +44,11 @@ internal static class ResticProcess
     }
 
     /// <summary>Closes the input only after all of it, because restic would save a part as the whole.</summary>
-    private static async Task WriteAsync(Process restic, Func<Stream, Task>? writeAsync, TimeProvider time)
+    private static async Task WriteAsync(Process restic, Func<Stream, Task> writeAsync, TimeProvider time)
     {
         try
         {
-            await (writeAsync?.Invoke(restic.StandardInput.BaseStream) ?? Task.CompletedTask);
+            await writeAsync(restic.StandardInput.BaseStream);
             restic.StandardInput.Close();
         }
         catch (IOException)
@@ -120,10 +119,12 @@ internal static class ResticProcess
             line.StartsWith("Fatal:", StringComparison.Ordinal)
             || line.Contains("already locked", StringComparison.Ordinal)
         );
-        string words =
-            reason >= 0
-                ? ResticErrors.WithCause(ResticErrors.Shorten(lines[reason]), lines)
-                : ResticErrors.Summarize(lines, MaxErrorLines);
+
+        // A restore ends with the number of its errors, which it has named before.
+        bool tellsCause = reason >= 0 && !lines[reason].StartsWith("Fatal: There were", StringComparison.Ordinal);
+        string words = tellsCause
+            ? ResticErrors.WithCause(ResticErrors.Shorten(lines[reason]), lines)
+            : ResticErrors.Summarize(lines, MaxErrorLines);
         return words.Length > 0 ? words.Replace("Fatal: ", "", StringComparison.Ordinal) : $"exit code {exitCode}";
     }
 }

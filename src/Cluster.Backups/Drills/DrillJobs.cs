@@ -24,7 +24,7 @@ internal sealed class DrillJobs(DaemonConnection daemon, CliContext context)
     public static ServiceSpec ToJob(string name, DrillSettings settings, BackupRepository repository)
     {
         ServiceSpec job = BackupSchedule.WithCli(
-            repository.Job(NamePrefix + name, script: "", [settings.ToJson()], [], settings.Timeout)
+            repository.Job(NamePrefix + name, [settings.ToJson()], [], settings.Timeout)
         );
         return job with
         {

@@ -62,7 +62,7 @@ internal sealed record BackupSchedule(BackupRepository Repository, RetentionPoli
     /// <param name="present">The job as it is, whose schedule, placement and limits stay; null for a new one.</param>
     public ServiceSpec ToJob(ServiceSpec? present)
     {
-        ServiceSpec fresh = WithCli(Repository.Job(JobName, script: "", [], [], Timeout));
+        ServiceSpec fresh = WithCli(Repository.Job(JobName, [], [], Timeout));
         ServiceSpec job = present
             ?? fresh with
             {

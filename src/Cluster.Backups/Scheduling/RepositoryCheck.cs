@@ -1,6 +1,5 @@
 using Cluster.Backups.Catalog;
 using Cluster.Backups.Volumes;
-using Cluster.Model.Backups;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.Volumes;
@@ -14,30 +13,11 @@ namespace Cluster.Backups.Scheduling;
 internal sealed class RepositoryCheck(DaemonConnection daemon, CliContext context, BackupRepository repository)
 {
     private const int MaxNodesAtOnce = 4;
-    private const string NotShared = "the directory is not shared";
-
-    /// <summary>restic ignores this file. Only a fresh mark tells the repository from a copy of it.</summary>
-    private const string Mark = $"{BackupScripts.Repository}/cluster-check";
-
-    /// <summary>Both scripts take the mark, which is empty unless the repository is a directory.</summary>
-    private const string FirstScript = $"""
-        {BackupScripts.Check}
-        [ -z "$1" ] || echo "$1" >{Mark}
-
-        """;
-
-    private const string OtherScript = $"""
-        [ -z "$1" ] || [ "$(cat {Mark} 2>/dev/null)" = "$1" ] || fail '{NotShared}'
-        {BackupScripts.Check}
-
-        """;
-
-    private const string ManagerScript = $"{BackupLabels.CliPath} version >/dev/null";
 
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
 
     private readonly JobRunner _jobs = new(daemon, context);
-    private readonly string _mark = repository.IsDirectory ? daemon.NewName() : "";
+    private readonly string _mark = daemon.NewName();
 
     /// <summary>Fails unless every such node that can run jobs now can write to the repository.</summary>
     public async Task RunAsync(SavedState state, CancellationToken ct)
@@ -60,11 +40,11 @@ internal sealed class RepositoryCheck(DaemonConnection daemon, CliContext contex
         await context.Error.WriteLineAsync(
             $"Checking {repository.Address} from {string.Join(", ", usable.Select(static node => node.Name))}"
         );
-        await CheckAsync(first, FirstScript, first, ct);
+        await CheckAsync(first, BackupActions.WriteMark, first, ct);
         await Parallel.ForEachAsync(
             others,
             new ParallelOptions { MaxDegreeOfParallelism = MaxNodesAtOnce, CancellationToken = ct },
-            async (node, token) => await CheckAsync(node, OtherScript, first, token)
+            async (node, token) => await CheckAsync(node, BackupActions.ExpectMark, first, token)
         );
 
         foreach (string? obstacle in nodes.Except(usable).Select(BackupSchedule.FindObstacle))
@@ -93,14 +73,14 @@ internal sealed class RepositoryCheck(DaemonConnection daemon, CliContext contex
         }
     }
 
-    private async Task CheckAsync(NodeRecord node, string script, NodeRecord first, CancellationToken ct)
+    private async Task CheckAsync(NodeRecord node, string markAction, NodeRecord first, CancellationToken ct)
     {
-        bool isManager = node.Manager is not null;
         string name = _jobs.TemporaryName("check");
-        ServiceSpec job = repository.Job(name, isManager ? script + ManagerScript : script, [_mark], [], Timeout);
+        string[] arguments = repository.IsDirectory ? [markAction, _mark] : [];
+        ServiceSpec job = repository.EngineJob(name, BackupActions.Check, arguments, [], Timeout);
         try
         {
-            job = JobRunner.On(isManager ? BackupSchedule.WithCli(job) : job, node.Id.ToString());
+            job = JobRunner.On(job, node.Id.ToString());
             await new RepositoryCreation(daemon, context, repository).RunAsync(job, ct);
         }
         catch (CliException e)
@@ -114,7 +94,7 @@ internal sealed class RepositoryCheck(DaemonConnection daemon, CliContext contex
         const string Shared =
             "all managers and all nodes with volumes must have the same repository there, "
             + "so mount one share on each, or use S3 or SFTP";
-        if (error.Contains(NotShared, StringComparison.Ordinal))
+        if (error.Contains(BackupJobLayout.NotShared, StringComparison.Ordinal))
         {
             return $"{repository.Address} is another directory on {node.Name} than on {first.Name}: {Shared}";
         }

@@ -1,3 +1,4 @@
+using Cluster.Backups.Catalog;
 using Cluster.Model;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
@@ -37,13 +38,13 @@ internal sealed record BackupRepository(string Address, string Secret, string S3
     public static BackupRepository Of(ServiceSpec job) =>
         new(
             job.Labels.Get(AddressLabel) ?? "",
-            NameOf(job, BackupScripts.PasswordFile),
-            NameOf(job, BackupScripts.S3KeyFile),
+            NameOf(job, BackupJobLayout.PasswordFile),
+            NameOf(job, BackupJobLayout.S3KeyFile),
             job.Container.Image
         )
         {
-            SshKeySecret = NameOf(job, BackupScripts.SshKeyFile),
-            HostKeySecret = NameOf(job, BackupScripts.HostKeyFile),
+            SshKeySecret = NameOf(job, BackupJobLayout.SshKeyFile),
+            HostKeySecret = NameOf(job, BackupJobLayout.HostKeyFile),
         };
 
     /// <summary>A job that saves a snapshot of the volume, wherever that is, and then forgets old backups.</summary>
@@ -53,7 +54,7 @@ internal sealed record BackupRepository(string Address, string Secret, string S3
         {
             Type = MountType.Volume,
             Source = volume,
-            Target = BackupScripts.Data,
+            Target = BackupJobLayout.Data,
             ReadOnly = true,
             IsExternal = true,
             Subpath = VolumeSnapshotNames.Subpath,
@@ -64,16 +65,16 @@ internal sealed record BackupRepository(string Address, string Secret, string S3
             {
                 Type = MountType.Bind,
                 Source = view,
-                Target = BackupScripts.Data,
+                Target = BackupJobLayout.Data,
                 ReadOnly = true,
             };
         }
 
-        ServiceSpec job = Job(name, BackupScripts.Backup, [volume, .. settings.Keep], [snapshot], settings.Timeout);
-        List<string> variables = [.. job.Container.Env, $"{BackupScripts.SeriesVariable}={settings.Series}"];
+        ServiceSpec job = EngineJob(name, BackupActions.Backup, [volume, .. settings.Keep], [snapshot], settings.Timeout);
+        List<string> variables = [.. job.Container.Env, $"{BackupJobLayout.SeriesVariable}={settings.Series}"];
         if (settings.Tags.Count > 0)
         {
-            variables.Add($"{BackupScripts.TagsVariable}={string.Join(',', settings.Tags)}");
+            variables.Add($"{BackupJobLayout.TagsVariable}={string.Join(',', settings.Tags)}");
         }
 
         return job with
@@ -83,16 +84,27 @@ internal sealed record BackupRepository(string Address, string Secret, string S3
         };
     }
 
-    /// <summary>A job that runs a script after <see cref="BackupScripts.Prelude"/>.</summary>
+    /// <summary>A <see cref="Job"/> that runs one of <see cref="BackupActions"/> as a <see cref="VolumeJob"/>.</summary>
+    public ServiceSpec EngineJob(
+        string name,
+        string action,
+        IReadOnlyList<string> arguments,
+        IReadOnlyList<Mount> mounts,
+        TimeSpan timeout
+    )
+    {
+        ServiceSpec job = Job(name, arguments, mounts, timeout);
+        return job with { Container = BackupJobs.WithEngine(job.Container, action) };
+    }
+
+    /// <summary>A job with the repository and its credentials, which still needs a command.</summary>
     /// <param name="name">The service's name.</param>
-    /// <param name="script">The shell script.</param>
-    /// <param name="arguments">Its arguments.</param>
+    /// <param name="arguments">The arguments of the command.</param>
     /// <param name="mounts">What it needs besides the repository.</param>
     /// <param name="timeout">Zero means no limit.</param>
     /// <exception cref="CliException">The address is invalid, or the secrets do not fit it.</exception>
     public ServiceSpec Job(
         string name,
-        string script,
         IReadOnlyList<string> arguments,
         IReadOnlyList<Mount> mounts,
         TimeSpan timeout
@@ -100,14 +112,15 @@ internal sealed record BackupRepository(string Address, string Secret, string S3
     {
         List<string> variables =
         [
-            $"RESTIC_REPOSITORY={(IsMounted ? BackupScripts.Repository : Address)}",
-            $"RESTIC_PASSWORD_FILE=/run/secrets/{BackupScripts.PasswordFile}",
+            $"{BackupJobLayout.LocationVariable}={(IsMounted ? BackupJobLayout.Repository : Address)}",
+            BackupJobLayout.PasswordSetting,
             "RESTIC_CACHE_DIR=/tmp/cache",
             BackupJobs.TimeoutSetting(timeout),
+            $"{BackupJobLayout.AddressVariable}={Address}",
         ];
         if (IsSftp)
         {
-            variables.Add($"{BackupScripts.SftpVariable}={SftpAddress.Parse(Address).SshCommand}");
+            variables.Add($"{BackupJobLayout.SftpVariable}={SftpAddress.Parse(Address).SshCommand}");
         }
 
         return new ServiceSpec
@@ -118,7 +131,6 @@ internal sealed record BackupRepository(string Address, string Secret, string S3
             Container = new ContainerSpec
             {
                 Image = Image,
-                Command = BackupJobs.CommandOf(script),
                 Args = [.. arguments],
                 Env = [.. variables],
                 Mounts = IsMounted ? [.. mounts, RepositoryMount()] : [.. mounts],
@@ -138,34 +150,28 @@ internal sealed record BackupRepository(string Address, string Secret, string S3
 
     private ValueList<SecretReference> Secrets()
     {
-        List<SecretReference> secrets = [Reference(Secret, BackupScripts.PasswordFile)];
-        Add(S3Secret, BackupScripts.S3KeyFile, "--s3-secret", S3, "S3 needs a key");
-        Add(SshKeySecret, BackupScripts.SshKeyFile, "--ssh-key-secret", SftpAddress.Prefix, "SFTP needs a private key");
-        Add(
-            HostKeySecret,
-            BackupScripts.HostKeyFile,
-            "--host-key-secret",
-            SftpAddress.Prefix,
-            "SFTP needs the server's public key, which ssh-keyscan prints"
-        );
+        List<SecretReference> secrets = [Reference(Secret, BackupJobLayout.PasswordFile)];
+        Add(S3Secret, Credential.S3Key, "S3 needs a key");
+        Add(SshKeySecret, Credential.SshKey, "SFTP needs a private key");
+        Add(HostKeySecret, Credential.HostKey, "SFTP needs the server's public key, which ssh-keyscan prints");
         return [.. secrets];
 
-        void Add(string secret, string file, string flag, string prefix, string need)
+        void Add(string secret, Credential credential, string need)
         {
-            bool isNeeded = Address.StartsWith(prefix, StringComparison.Ordinal);
+            bool isNeeded = Credential.NeededFor(Address).Contains(credential);
             if (isNeeded && secret.Length == 0)
             {
-                throw new CliException($"{flag} is missing: {need}");
+                throw new CliException($"{credential.SecretFlag} is missing: {need}; give it, or {credential.Flag}");
             }
 
             if (!isNeeded && secret.Length > 0)
             {
-                throw new CliException($"{flag} is for an address that begins with {prefix}");
+                throw new CliException($"{credential.SecretFlag} is for an address that begins with {credential.Prefix}");
             }
 
             if (isNeeded)
             {
-                secrets.Add(Reference(secret, file));
+                secrets.Add(Reference(secret, credential.File));
             }
         }
     }
@@ -174,7 +180,7 @@ internal sealed record BackupRepository(string Address, string Secret, string S3
     {
         if (IsDirectory)
         {
-            return new Mount { Type = MountType.Bind, Source = Address.TrimEnd('/'), Target = BackupScripts.Repository };
+            return new Mount { Type = MountType.Bind, Source = Address.TrimEnd('/'), Target = BackupJobLayout.Repository };
         }
 
         if (!Address.StartsWith(Nfs, StringComparison.Ordinal) || !Uri.TryCreate(Address, UriKind.Absolute, out Uri? share))
@@ -192,7 +198,7 @@ internal sealed record BackupRepository(string Address, string Secret, string S3
         {
             Type = MountType.Volume,
             Source = "backup-repository",
-            Target = BackupScripts.Repository,
+            Target = BackupJobLayout.Repository,
             Storage = VolumeStorage.Parse(["type=nfs", $"o={options}", $"device=:{device}"]).OrFail(),
         };
     }

@@ -14,7 +14,10 @@ internal sealed class JobRunner(DaemonConnection daemon, CliContext context)
 {
     private const int MaxErrorLines = 5;
 
-    /// <summary>What restic prints when the job's script stops it, which then gives the reason.</summary>
+    /// <summary>Begins the line with which the engine fails.</summary>
+    private const string ErrorPrefix = "cluster: ";
+
+    /// <summary>What restic prints when <see cref="OlderNodeCommand"/> stops it, which then gives the reason.</summary>
     private const string InterruptNotice = "received, cleaning up";
 
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(100);
@@ -34,6 +37,7 @@ internal sealed class JobRunner(DaemonConnection daemon, CliContext context)
             throw new CliException(error.Message);
         }
 
+        job = await FitAsync(job, ct);
         CreateServiceResponse response = await daemon.ChangeAsync(
             id => daemon.Control.CreateServiceAsync(new() { Spec = job.ToProto(), RequestId = id }, daemon.Soon(ct)),
             ct
@@ -104,6 +108,24 @@ internal sealed class JobRunner(DaemonConnection daemon, CliContext context)
         catch (Exception e) when (e is RpcException or OperationCanceledException or CliException)
         {
             // The job is gone, or the managers will remove it. Its own result is what matters.
+        }
+    }
+
+    private async Task<ServiceSpec> FitAsync(ServiceSpec job, CancellationToken ct)
+    {
+        if (!BackupJobs.NeedsEngine(job.Container))
+        {
+            return job;
+        }
+
+        try
+        {
+            return BackupJobs.FitTo(job, (await daemon.ListNodesAsync(ct)).Select(static node => node.ToModel()));
+        }
+        catch (RpcException e) when (e.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded)
+        {
+            // The creation that follows waits for a leader.
+            return BackupJobs.ForAnyNode(job);
         }
     }
 
@@ -196,12 +218,12 @@ internal sealed class JobRunner(DaemonConnection daemon, CliContext context)
 
         void Show(string line)
         {
-            if (line.StartsWith(BackupScripts.NotePrefix, StringComparison.Ordinal))
+            if (line.StartsWith(BackupJobLayout.NotePrefix, StringComparison.Ordinal))
             {
                 context.Error.WriteLine(line);
             }
             else if (
-                IsProgress(line) && long.TryParse(line.AsSpan(BackupScripts.ProgressPrefix.Length), out long bytes)
+                IsProgress(line) && long.TryParse(line.AsSpan(BackupJobLayout.ProgressPrefix.Length), out long bytes)
             )
             {
                 progress?.Invoke(bytes);
@@ -226,6 +248,11 @@ internal sealed class JobRunner(DaemonConnection daemon, CliContext context)
             // The exit code is all that is known.
         }
 
+        if (lines.FindLast(static line => line.StartsWith(ErrorPrefix, StringComparison.Ordinal)) is { } ofEngine)
+        {
+            return $"restic failed: {ofEngine[ErrorPrefix.Length..]}";
+        }
+
         string[] last =
         [
             .. lines
@@ -236,7 +263,7 @@ internal sealed class JobRunner(DaemonConnection daemon, CliContext context)
     }
 
     private static bool IsProgress(string line) =>
-        line.StartsWith(BackupScripts.ProgressPrefix, StringComparison.Ordinal);
+        line.StartsWith(BackupJobLayout.ProgressPrefix, StringComparison.Ordinal);
 
     /// <summary>Reads the lines of a task until it has ended.</summary>
     public async Task ReadLogAsync(

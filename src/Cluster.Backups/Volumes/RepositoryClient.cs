@@ -21,7 +21,7 @@ internal sealed partial class RepositoryClient(DaemonConnection daemon, CliConte
     /// <summary>Fails unless the node can write to the repository. Creates the repository where there is none.</summary>
     public async Task CheckAsync(string? nodeId, CancellationToken ct)
     {
-        ServiceSpec job = repository.Job(_jobs.TemporaryName("check"), BackupScripts.Check, [], [], CheckTimeout);
+        ServiceSpec job = repository.EngineJob(_jobs.TemporaryName("check"), BackupActions.Check, [], [], CheckTimeout);
         try
         {
             await _creation.RunAsync(JobRunner.On(job, nodeId), ct);
@@ -36,7 +36,13 @@ internal sealed partial class RepositoryClient(DaemonConnection daemon, CliConte
     public async Task<IReadOnlyList<VolumeBackup>> ListAsync(string? volume, string? nodeId, CancellationToken ct)
     {
         string[] filters = volume is null ? [] : ["--host", volume];
-        ServiceSpec job = repository.Job(_jobs.TemporaryName("backups"), BackupScripts.List, filters, [], ListTimeout);
+        ServiceSpec job = repository.EngineJob(
+            _jobs.TemporaryName("backups"),
+            BackupActions.List,
+            filters,
+            [],
+            ListTimeout
+        );
         return VolumeBackup.ParseList(await _jobs.RunOnceAsync(JobRunner.On(job, nodeId), progress: null, ct));
     }
 
@@ -90,13 +96,13 @@ internal sealed partial class RepositoryClient(DaemonConnection daemon, CliConte
                 {
                     Type = MountType.Bind,
                     Source = staged.Stage.Path,
-                    Target = BackupScripts.Data,
+                    Target = BackupJobLayout.Data,
                 },
                 new()
                 {
                     Type = MountType.Bind,
                     Source = staged.Stage.LeasePath,
-                    Target = BackupScripts.LeaseDirectory,
+                    Target = BackupJobLayout.LeaseDirectory,
                     ReadOnly = true,
                 },
             ];
@@ -117,7 +123,7 @@ internal sealed partial class RepositoryClient(DaemonConnection daemon, CliConte
         {
             Type = MountType.Volume,
             Source = volume,
-            Target = BackupScripts.Data,
+            Target = BackupJobLayout.Data,
             NoCopy = true,
         };
         try
@@ -142,7 +148,13 @@ internal sealed partial class RepositoryClient(DaemonConnection daemon, CliConte
     )
     {
         string name = _jobs.TemporaryName("restore");
-        ServiceSpec job = repository.Job(name, BackupScripts.Restore, [backup.Id], mounts, timeout: TimeSpan.Zero);
+        ServiceSpec job = repository.EngineJob(
+            name,
+            BackupActions.Restore,
+            [backup.Id],
+            mounts,
+            timeout: TimeSpan.Zero
+        );
         return _jobs.RunOnceAsync(JobRunner.On(job, node.Found.NodeId), progress, ct);
     }
 

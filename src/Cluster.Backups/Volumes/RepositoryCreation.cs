@@ -8,7 +8,7 @@ namespace Cluster.Backups.Volumes;
 
 /// <summary>
 /// Runs jobs that may have to create their repository. Two that did so at once would damage it. In a mounted
-/// repository the script takes a file lock. S3 and SFTP have none, so there a job of a fixed name creates it, and the
+/// repository the job takes a file lock. S3 and SFTP have none, so there a job of a fixed name creates it, and the
 /// managers allow only one service of that name.
 /// </summary>
 internal sealed class RepositoryCreation(DaemonConnection daemon, CliContext context, BackupRepository repository)
@@ -35,10 +35,10 @@ internal sealed class RepositoryCreation(DaemonConnection daemon, CliContext con
 
         job = job with
         {
-            Container = job.Container with { Env = [.. job.Container.Env, $"{BackupScripts.MustExistVariable}=1"] },
+            Container = job.Container with { Env = [.. job.Container.Env, $"{BackupJobLayout.MustExistVariable}=1"] },
         };
         JobOutcome outcome = await _jobs.TryOnceAsync(job, progress: null, ct);
-        if (outcome.Task.Status.ExitCode?.ToString(CultureInfo.InvariantCulture) != BackupScripts.NoRepositoryCode)
+        if (outcome.Task.Status.ExitCode?.ToString(CultureInfo.InvariantCulture) != BackupJobLayout.NoRepositoryCode)
         {
             return outcome.OutputOrFail();
         }
@@ -49,7 +49,7 @@ internal sealed class RepositoryCreation(DaemonConnection daemon, CliContext con
 
     private async Task CreateAsync(string nodeId, CancellationToken ct)
     {
-        ServiceSpec job = JobRunner.On(repository.Job(JobName, BackupScripts.Check, [], [], JobTimeout), nodeId);
+        ServiceSpec job = JobRunner.On(repository.EngineJob(JobName, BackupActions.Check, [], [], JobTimeout), nodeId);
         while (true)
         {
             try

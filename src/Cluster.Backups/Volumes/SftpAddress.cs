@@ -12,13 +12,13 @@ internal sealed partial record SftpAddress(string User, string Host, int Port)
     private const int DefaultPort = 22;
 
     /// <summary>
-    /// Accepts only the pinned host keys, never prompts, and gives up on a silent server. The job's script writes the
-    /// two files. Errors go to a third, because restic can lose the output of an ssh that ends at once.
+    /// Accepts only the pinned host keys, never prompts, and gives up on a silent server. The engine writes the two
+    /// files. Errors go to a third, because restic can lose the output of an ssh that ends at once.
     /// </summary>
     public string SshCommand =>
         "ssh -F /dev/null -i /tmp/key -o IdentitiesOnly=yes -o BatchMode=yes -o StrictHostKeyChecking=yes "
-        + $"-o UserKnownHostsFile=/tmp/known_hosts -o HostKeyAlias={BackupScripts.HostKeyAlias} -o UpdateHostKeys=no "
-        + $"-E /tmp/{BackupScripts.SshErrorsFile} "
+        + $"-o UserKnownHostsFile=/tmp/known_hosts -o HostKeyAlias={BackupJobLayout.HostKeyAlias} -o UpdateHostKeys=no "
+        + $"-E /tmp/{BackupJobLayout.SshErrorsFile} "
         + "-o ConnectTimeout=20 -o ServerAliveInterval=30 -o ServerAliveCountMax=10 "
         + string.Create(CultureInfo.InvariantCulture, $"-p {Port} -l {User} {Host} -s sftp");
 

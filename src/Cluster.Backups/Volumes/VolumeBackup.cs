@@ -44,7 +44,7 @@ internal sealed record VolumeBackup(string Id, string Volume, DateTimeOffset Tak
             Texts(backup["tags"])
         )
         {
-            IsOfVolume = Texts(backup["paths"]) is [BackupScripts.Data],
+            IsOfVolume = Texts(backup["paths"]) is [BackupJobLayout.Data],
         };
     }
 

@@ -30,7 +30,10 @@ internal sealed class BackupListCommand : CliCommand
         : base(context, "ls", "List the cluster backups in a repository, and whether each is complete", "list")
     {
         CleansUp = true;
-        _from = Text("--from", "Repository to read on this machine, without a cluster (default: that of the schedule)");
+        _from = Text(
+            "--from",
+            "Repository to read: on this machine, or with secrets on a manager (default: that of the schedule)"
+        );
         foreach (Option option in _credentials.Options)
         {
             Add(option);
@@ -42,9 +45,12 @@ internal sealed class BackupListCommand : CliCommand
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
-        BackupCatalog catalog = flags.GetValue(_from) is { } address
-            ? await ReadHereAsync(flags, address, ct)
-            : await ReadScheduledAsync(flags, daemon, ct);
+        BackupCatalog catalog = flags.GetValue(_from) switch
+        {
+            null => await ReadScheduledAsync(flags, daemon, ct),
+            { } address when _credentials.FindSecret(flags) is null => await ReadHereAsync(flags, address, ct),
+            { } address => await ReadWithSecretsAsync(flags, daemon, address, ct),
+        };
         await Format.WriteAsync(Output, flags.GetValue(_format), flags.GetValue(_quiet), catalog.Backups.Select(Row));
     }
 
@@ -53,6 +59,32 @@ internal sealed class BackupListCommand : CliCommand
         Dictionary<Credential, byte[]> credentials = await _credentials.ReadAllAsync(Context, flags, address, ct);
         using LocalRepository repository = new(Context, address, address, credentials);
         return await repository.OpenAsync(ct);
+    }
+
+    /// <summary>Only a job can read secrets.</summary>
+    private async Task<BackupCatalog> ReadWithSecretsAsync(
+        ParseResult flags,
+        DaemonConnection daemon,
+        string address,
+        CancellationToken ct
+    )
+    {
+        BackupCatalog? catalog = null;
+        CredentialSecrets secrets = new(daemon);
+        await secrets.UseAsync(ListAsync, Context.Error);
+        return catalog!;
+
+        async Task ListAsync()
+        {
+            Dictionary<Credential, string> names = await _credentials.StoreGivenAsync(
+                Context,
+                flags,
+                address,
+                secrets,
+                ct
+            );
+            catalog = await ReadOnManagerAsync(daemon, Context, Credential.RepositoryOf(address, names), ct);
+        }
     }
 
     private async Task<BackupCatalog> ReadScheduledAsync(
@@ -77,10 +109,20 @@ internal sealed class BackupListCommand : CliCommand
     )
     {
         ServiceRecord job = await BackupSchedule.RequireJobAsync(daemon, ct);
+        return await ReadOnManagerAsync(daemon, context, BackupRepository.Of(job.Spec), ct);
+    }
+
+    private static async Task<BackupCatalog> ReadOnManagerAsync(
+        DaemonConnection daemon,
+        CliContext context,
+        BackupRepository repository,
+        CancellationToken ct
+    )
+    {
         NodeRecord? manager = (await daemon.ListNodesAsync(ct))
             .Select(static node => node.ToModel())
             .FirstOrDefault(static node => node.Manager is not null && BackupSchedule.FindObstacle(node) is null);
-        RepositoryClient client = new(daemon, context, BackupRepository.Of(job.Spec));
+        RepositoryClient client = new(daemon, context, repository);
         return new BackupCatalog(await client.ListAsync(volume: null, manager?.Id.ToString(), ct));
     }
 

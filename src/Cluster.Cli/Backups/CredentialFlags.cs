@@ -3,8 +3,7 @@ using Cluster.Backups.Catalog;
 namespace Cluster.Cli.Backups;
 
 /// <summary>
-/// The flags that name the files with a repository's credentials. They are files rather than secrets, because a
-/// restore has no cluster yet.
+/// The flags with a repository's credentials, which all backup commands share. Each is given as a file or as a secret.
 /// </summary>
 internal sealed class CredentialFlags
 {
@@ -15,11 +14,52 @@ internal sealed class CredentialFlags
         static credential => new Option<string>(credential.Flag) { Description = $"File with {credential.Description}" }
     );
 
-    public IEnumerable<Option> Options => Credential.All.Select(credential => _options[credential]);
+    private readonly Dictionary<Credential, Option<string>> _secrets = Credential.All.ToDictionary(
+        static credential => credential,
+        static credential => new Option<string>(credential.SecretFlag)
+        {
+            Description = $"Secret with {credential.Description}",
+        }
+    );
+
+    public IEnumerable<Option> Options =>
+        Credential.All.SelectMany(credential => (Option[])[_options[credential], _secrets[credential]]);
+
+    public string? SecretOf(Credential credential, ParseResult flags) => flags.GetValue(_secrets[credential]);
+
+    /// <summary>Returns the first credential that is given as a secret, or null.</summary>
+    public Credential? FindSecret(ParseResult flags) =>
+        Credential.All.FirstOrDefault(credential => SecretOf(credential, flags) is not null);
 
     public string? PathOf(Credential credential, ParseResult flags) => flags.GetValue(_options[credential]);
 
-    /// <summary>Returns the credentials that were given.</summary>
+    /// <summary>Returns the names of secrets with the credentials that were given, after creating those for files.</summary>
+    public async Task<Dictionary<Credential, string>> StoreGivenAsync(
+        CliContext context,
+        ParseResult flags,
+        string address,
+        CredentialSecrets secrets,
+        CancellationToken ct
+    )
+    {
+        Dictionary<Credential, string> names = [];
+        Dictionary<Credential, byte[]> files = await ReadGivenAsync(context, flags, address, ct);
+        foreach (Credential credential in Credential.All)
+        {
+            if (SecretOf(credential, flags) is { } secret)
+            {
+                names[credential] = secret;
+            }
+            else if (files.TryGetValue(credential, out byte[]? content))
+            {
+                names[credential] = await secrets.CreateAsync(credential, content, ct);
+            }
+        }
+
+        return names;
+    }
+
+    /// <summary>Checks all flags, and returns the credentials that were given as files.</summary>
     public async Task<Dictionary<Credential, byte[]>> ReadGivenAsync(
         CliContext context,
         ParseResult flags,
@@ -30,6 +70,7 @@ internal sealed class CredentialFlags
         Dictionary<Credential, byte[]> given = [];
         foreach (Credential credential in Credential.All)
         {
+            CheckSecret(credential, flags, address);
             if (PathOf(credential, flags) is not { } path)
             {
                 continue;
@@ -52,7 +93,7 @@ internal sealed class CredentialFlags
         return given;
     }
 
-    /// <summary>Returns all credentials that the repository needs. A terminal is asked for the password.</summary>
+    /// <summary>Returns all credentials for reading the repository without a cluster. A terminal is asked for the password.</summary>
     public async Task<Dictionary<Credential, byte[]>> ReadAllAsync(
         CliContext context,
         ParseResult flags,
@@ -60,6 +101,13 @@ internal sealed class CredentialFlags
         CancellationToken ct
     )
     {
+        if (FindSecret(flags) is { } secret)
+        {
+            throw new CliException(
+                $"{secret.SecretFlag} names a secret of a cluster, and this command runs without one: give {secret.Flag}"
+            );
+        }
+
         Dictionary<Credential, byte[]> credentials = await ReadGivenAsync(context, flags, address, ct);
         bool mayAsk = context.IsInputTerminal && !credentials.ContainsKey(Credential.Password);
         if (mayAsk && context.ReadSecret($"Password of {address}: ") is { Length: > 0 } typed)
@@ -69,5 +117,25 @@ internal sealed class CredentialFlags
 
         Credential? missing = Credential.NeededFor(address).FirstOrDefault(one => !credentials.ContainsKey(one));
         return missing is null ? credentials : throw missing.Missing();
+    }
+
+    private void CheckSecret(Credential credential, ParseResult flags, string address)
+    {
+        if (SecretOf(credential, flags) is null)
+        {
+            return;
+        }
+
+        if (PathOf(credential, flags) is not null)
+        {
+            throw new CliException(
+                $"{credential.Flag} and {credential.SecretFlag} both give {credential.Description}: use one of them"
+            );
+        }
+
+        if (!Credential.NeededFor(address).Contains(credential))
+        {
+            throw new CliException($"{credential.SecretFlag} is for an address that begins with {credential.Prefix}");
+        }
     }
 }

@@ -130,7 +130,7 @@ internal sealed class CliRoot(CliContext context, string? typedWord)
         [
             new BackupScheduleCommand(context), new BackupRunCommand(context), new BackupStatusCommand(context), new BackupListCommand(context),
             new BackupUnscheduleCommand(context), new BackupJobCommand(context), new BackupVerifyCommand(context), new DrillJobCommand(context),
-            new BackupCreateCommand(context), new BackupInspectCommand(context), new BackupRestoreCommand(context),
+            new BackupCreateCommand(context), new BackupInspectCommand(context), new BackupRestoreCommand(context), new VolumeJobCommand(context),
         ]),
         Noun("cert", "Manage user certificates", () =>
         [

@@ -6,50 +6,86 @@ using Cluster.Model.Volumes;
 namespace Cluster.Containers.Backups;
 
 /// <summary>
-/// Gives the job of a cluster backup this node's <c>cluster</c> binary and socket. Their paths differ between nodes,
-/// so the job's spec cannot name them. They are mounted rather than packed, so that the job follows upgrades.
+/// Gives backup jobs this node's <c>cluster</c> program, and those of the whole cluster also the daemon's socket. The
+/// paths differ between nodes, so a job's spec cannot name them. They are mounted rather than packed, so that the job
+/// follows upgrades. A launcher starts the program with the node's loader and libraries, all below one directory: any
+/// image with a shell can run it, and the image's own programs keep their libraries.
 /// </summary>
 /// <param name="runDirectory">The directory of the daemon's socket.</param>
-internal sealed class CliMounts(string runDirectory)
+/// <param name="programDirectory">The directory of <c>clusterd</c> and <c>cluster</c>.</param>
+internal sealed class CliMounts(string runDirectory, string programDirectory)
 {
     private const string SocketName = "clusterd.sock";
-
-    /// <summary>Where a .NET program looks for its runtime when nothing tells it.</summary>
-    private const string DefaultRuntime = "/usr/share/dotnet";
-
-    /// <summary>The binary loads OpenSSL at run time, so its libraries cannot be listed.</summary>
-    private static readonly string[] LibraryDirectories = ["/lib", "/lib64", "/usr/lib", "/usr/lib64"];
+    private const string Home = "/opt/cluster";
+    private const string Program = $"{Home}/program";
+    private const UnixFileMode Everybody = (UnixFileMode)0b111_101_101;
 
     /// <summary>Returns no mounts for any other container.</summary>
-    public IEnumerable<OciMount> Of(ContainerSpec container)
+    /// <param name="container">The container that is being created.</param>
+    /// <param name="makeTaskDirectory">Returns a directory for the launcher that lasts as long as the container.</param>
+    public IEnumerable<OciMount> Make(ContainerSpec container, Func<string> makeTaskDirectory)
     {
-        // The image counts too, because a label can come from an image that nobody trusts.
-        if (container.Image != VolumeSnapshotNames.ResticImage || container.Labels.Get(BackupLabels.Cli) is null)
+        // A label alone is not enough, because it can come from an image that nobody trusts.
+        bool getsSocket =
+            container.Labels.Get(BackupLabels.Cli) is not null && container.Image == VolumeSnapshotNames.ResticImage;
+        bool getsEngine = container.Labels.Get(BackupLabels.Engine) is not null && !container.Secrets.IsEmpty;
+        if (!getsSocket && !getsEngine)
         {
             return [];
         }
 
-        string binary = Path.Combine(AppContext.BaseDirectory, Path.GetFileName(BackupLabels.CliPath));
-        if (!File.Exists(binary))
+        List<OciMount> mounts = [];
+        string launcher = Path.Combine(makeTaskDirectory(), "cluster");
+        File.WriteAllText(launcher, $"#!/bin/sh\nexec {AddProgram(mounts)} \"$@\"\n");
+        File.SetUnixFileMode(launcher, Everybody);
+        mounts.Add(Bind(launcher, BackupLabels.CliPath));
+        if (getsSocket)
         {
-            throw new RuntimeException($"cluster backups need {binary}, which this node lacks", IsTemporary: false);
+            mounts.Add(Bind(Path.Combine(runDirectory, SocketName), $"/run/cluster/{SocketName}"));
         }
 
-        List<OciMount> mounts = [.. LibraryDirectories.Where(Directory.Exists).Select(static path => Bind(path, path))];
-        mounts.Add(Bind(Path.Combine(runDirectory, SocketName), $"/run/cluster/{SocketName}"));
-        if (!File.Exists(binary + ".dll"))
-        {
-            mounts.Add(Bind(binary, BackupLabels.CliPath));
-            return mounts;
-        }
-
-        // A build that is not native also needs its assemblies and the runtime, in ROOT/shared/NAME/VERSION.
-        string runtime = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../.."));
-        mounts.Add(Bind(AppContext.BaseDirectory, Path.GetDirectoryName(BackupLabels.CliPath)!));
-        mounts.Add(Bind(runtime, DefaultRuntime));
         return mounts;
     }
 
     private static OciMount Bind(string source, string target) =>
         new(target, "bind", source, ["rbind", "rprivate", "ro"]);
+
+    /// <summary>Returns the command line that runs the program in the container.</summary>
+    private string AddProgram(List<OciMount> mounts)
+    {
+        string binary = Path.Combine(programDirectory, "cluster");
+        if (!File.Exists(binary))
+        {
+            throw new RuntimeException(
+                $"backups need {binary}, which this node lacks: install it beside clusterd",
+                IsTemporary: false
+            );
+        }
+
+        SystemLibraries system = SystemLibraries.OfThisProcess();
+        List<string> searchPath = [];
+        foreach (string directory in system.Directories)
+        {
+            searchPath.Add($"{Home}/lib{searchPath.Count}");
+            mounts.Add(Bind(directory, searchPath[^1]));
+        }
+
+        string options = $"--library-path {string.Join(':', searchPath)}";
+        if (!File.Exists(binary + ".dll"))
+        {
+            mounts.Add(Bind(system.Loader, $"{Home}/loader"));
+            mounts.Add(Bind(binary, Program));
+            return $"{Home}/loader {options} {Program}";
+        }
+
+        // A build that is not native needs the runtime, in ROOT/shared/NAME/VERSION. The host of .NET takes the loader
+        // for itself, so that must have its name and its place.
+        string runtime = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../.."));
+        mounts.Add(Bind(system.Loader, $"{Home}/dotnet"));
+        mounts.Add(Bind(Path.Combine(runtime, "dotnet"), Program));
+        mounts.Add(Bind(Path.Combine(runtime, "host"), $"{Home}/host"));
+        mounts.Add(Bind(Path.Combine(runtime, "shared"), $"{Home}/shared"));
+        mounts.Add(Bind(programDirectory, $"{Home}/assemblies"));
+        return $"{Home}/dotnet {options} {Program} {Home}/assemblies/cluster.dll";
+    }
 }

@@ -97,12 +97,19 @@ internal sealed partial class ContainerMaker(
         {
             BindSource.MakeMissing(plan.Container.Mounts.Concat(plan.SharedMounts));
             MountPlan mounts = MountPlan.Of(plan, image);
-            mounts = mounts with { Mounts = [.. mounts.Mounts, .. new Backups.CliMounts(paths.Run).Of(plan.Container)] };
+            Backups.CliMounts cli = new(paths.Run, AppContext.BaseDirectory);
+            mounts = mounts with { Mounts = [.. mounts.Mounts, .. cli.Make(plan.Container, MakeTaskDirectory)] };
             BindSource.CheckShared(plan.Container.Mounts.Concat(plan.SharedMounts));
             return mounts with { Filled = [.. mounts.Filled.Where(static volume => VolumeStore.IsEmpty(volume.Directory))] };
         }, CancellationToken.None);
         await ContainerTimeout.MakeAsync([], token => planning.WaitAsync(token), timeProvider, ct);
         return await planning;
+
+        string MakeTaskDirectory()
+        {
+            files.MakeDirectory(plan.TaskId);
+            return files.PathOf(plan.TaskId);
+        }
     }
 
     private async Task<uint> FindProcessAsync(TaskId other, CancellationToken ct) =>

@@ -118,7 +118,8 @@ internal static class FilterReasons
     }
 
     public static readonly FilterReason Version = new(
-        "version of clusterd", "it is too old for one-off tasks, secrets as variables, or readiness, HTTP and TCP checks", "upgrade clusterd there");
+        "version of clusterd", "it is too old for one-off tasks, secrets as variables, new backup jobs, or readiness, HTTP and TCP checks",
+        "upgrade clusterd there");
 
     public static readonly FilterReason OneForEach = new("one task for each node", "it already has its task", "no action needed");
 

@@ -194,6 +194,7 @@ internal sealed class NodeFilters
         if (result == FilterResult.Constraints) return $"scheduling constraints not satisfied {on}: {_constraints.Describe()}";
         if (result == FilterResult.Platform) return $"unsupported platform {on}";
         if (result == FilterResult.Version && _container.NeedsFourthLevel()) return $"clusterd is too old for readiness, HTTP and TCP checks {on}";
+        if (result == FilterResult.Version && BackupJobs.NeedsEngine(_container)) return $"clusterd is too old for this backup job {on}: upgrade it";
         if (result == FilterResult.Version) return $"clusterd is too old for one-off tasks and secrets as variables {on}";
         if (result == FilterResult.Encryption) return $"no WireGuard for encrypted {(_isAllEncrypted ? "traffic" : "networks")} {on}";
         if (result == FilterResult.Controllers) return $"no cgroup controller for the resource limits {on}";
@@ -243,7 +244,7 @@ internal sealed class NodeFilters
         Model.Doctor.CgroupControllers.FindNeeded(_resources, node.Description.MissingControllers);
 
     private bool IsTooOld(NodeRecord node) => (_needsThirdLevel && !node.Description.RunsThirdLevelTasks)
-        || (node.Description.FeatureLevel < FeatureLevels.Fourth && _container.NeedsFourthLevel());
+        || (node.Description.FeatureLevel < FeatureLevels.Fourth && (_container.NeedsFourthLevel() || BackupJobs.NeedsEngine(_container)));
 
     /// <summary>
     /// Returns a privilege that the task needs and the node does not allow, or null if there is none.

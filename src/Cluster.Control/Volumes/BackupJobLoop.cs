@@ -6,8 +6,8 @@ using Cluster.Model.Hashing;
 namespace Cluster.Control.Volumes;
 
 /// <summary>
-/// Looks after the jobs that run restic. It gives the scheduled jobs of the previous version the current script, and
-/// removes the temporary jobs of commands that were killed.
+/// Looks after the jobs that run restic. It moves the scheduled jobs that run a script to the engine, once their nodes
+/// have it, and removes the temporary jobs of commands that were killed.
 /// </summary>
 internal sealed class BackupJobLoop : IControlLoop
 {
@@ -28,7 +28,12 @@ internal sealed class BackupJobLoop : IControlLoop
             queue.Other |= before.FeatureLevel != after.FeatureLevel;
         }
 
-        if (change.Row is ServiceRecord service && (IsTemporary(service) || BackupJobs.IsOutdated(service.Spec)))
+        if (change.Before is NodeRecord { Description.FeatureLevel: < FeatureLevels.Fourth })
+        {
+            queue.Other |= change.After is null or NodeRecord { Description.FeatureLevel: >= FeatureLevels.Fourth };
+        }
+
+        if (change.Row is ServiceRecord service && (IsTemporary(service) || BackupJobUpgrade.IsOutdated(service.Spec)))
         {
             queue.Services.Add(service.Id);
         }
@@ -39,7 +44,9 @@ internal sealed class BackupJobLoop : IControlLoop
         if (queue.Other)
         {
             queue.Services.UnionWith(
-                transaction.Services.Where(static one => BackupJobs.IsOutdated(one.Spec)).Select(static one => one.Id)
+                transaction
+                    .Services.Where(static one => BackupJobUpgrade.IsOutdated(one.Spec))
+                    .Select(static one => one.Id)
             );
             queue.Other = false;
         }
@@ -68,7 +75,13 @@ internal sealed class BackupJobLoop : IControlLoop
 
     private static void Upgrade(WorkingTransaction transaction, ServiceRecord service, ReconcileContext context)
     {
-        ServiceSpec spec = BackupJobs.Upgrade(service.Spec);
+        // A new spec would end a run. The end of the run changes the service, which brings it here again.
+        bool isRunning = service.Job?.Present is { State: JobRunState.Running };
+        if (isRunning || BackupJobUpgrade.Upgrade(service.Spec, transaction.Nodes) is not { } spec)
+        {
+            return;
+        }
+
         ServiceRecord changed = ServiceRevisions.Change(transaction, service, spec);
         if (transaction.GetTemplate(changed.Template) is null)
         {
@@ -83,7 +96,10 @@ internal sealed class BackupJobLoop : IControlLoop
     {
         if (!IsTemporary(service))
         {
-            if (BackupJobs.IsOutdated(service.Spec) && transaction.Cluster is { FeatureLevel: >= FeatureLevels.Third })
+            if (
+                BackupJobUpgrade.IsOutdated(service.Spec)
+                && transaction.Cluster is { FeatureLevel: >= FeatureLevels.Fourth }
+            )
             {
                 Upgrade(transaction, service, context);
             }

@@ -29,6 +29,9 @@ public static class BackupLabels
     /// </summary>
     public const string Cli = "cluster.backup.cli";
 
+    /// <summary>The label of a container that gets the binary without the socket, with any image.</summary>
+    public const string Engine = "cluster.backup.engine";
+
     public const string CliPath = "/opt/cluster/cluster";
 
     /// <summary>Returns the scheduled job that backs up the whole cluster, or null.</summary>

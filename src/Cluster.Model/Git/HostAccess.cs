@@ -78,8 +78,10 @@ public static class HostAccess
             yield return $"the capability {capability}";
         }
 
-        // The first label mounts the daemon's socket, and the others make the service the cluster's backup job or a drill.
-        foreach (string label in (string[])[BackupLabels.Cli, BackupLabels.Schedule, BackupLabels.Drill])
+        // Two labels mount the daemon's socket or the node's libraries. The others make the service the cluster's backup job or a drill.
+        foreach (
+            string label in (string[])[BackupLabels.Cli, BackupLabels.Engine, BackupLabels.Schedule, BackupLabels.Drill]
+        )
         {
             if ((container.Labels.Get(label) ?? service.Labels.Get(label)) is not null)
             {

@@ -1,10 +1,14 @@
 using System.Globalization;
+using Cluster.Model.Backups;
 
 namespace Cluster.Model.Volumes;
 
-/// <summary>What the command line and the managers both know about the jobs that run restic.</summary>
+/// <summary>What the command line, the managers and the nodes all know about the jobs that run restic.</summary>
 public static class BackupJobs
 {
+    /// <summary>The hidden command below <c>cluster backup</c> that runs one of <see cref="BackupActions"/>: the engine.</summary>
+    public const string Verb = "volume-job";
+
     /// <summary>Marks a job that a command runs once and then removes. The managers remove it if that fails.</summary>
     public const string TemporaryLabel = "cluster.backup.temporary";
 
@@ -17,46 +21,43 @@ public static class BackupJobs
     /// <summary>A job that is stopped waits up to 5 s for restic to end, and 20 s for the removal of its lock.</summary>
     public static readonly TimeSpan StopGracePeriod = TimeSpan.FromSeconds(30);
 
-    /// <summary>The end of the script that commit d3ed8b64 gave its jobs. It misses changes, and has no timeout.</summary>
-    private const string FirstScript = """
-        volume=$1; shift
-        restic cat config >/dev/null 2>/tmp/why || restic init || (cat /tmp/why >&2; exit 1)
-        restic unlock --quiet
-        restic backup --host "$volume" --ignore-inode /data
-        [ $# = 0 ] || restic forget --quiet --host "$volume" --prune "$@"
-        """;
+    /// <summary>Returns the container with the command and the label that make it run the engine.</summary>
+    /// <param name="container">Has the action's arguments.</param>
+    /// <param name="action">One of <see cref="BackupActions"/>.</param>
+    public static ContainerSpec WithEngine(ContainerSpec container, string action) =>
+        container with
+        {
+            Command = [BackupLabels.CliPath, "backup", Verb, "--", action],
+            Labels = container.Labels.With(BackupLabels.Engine, ""),
+        };
 
-    /// <summary>Returns the command of a container that runs a script after <see cref="BackupScripts.Prelude"/>.</summary>
-    public static ValueList<string> CommandOf(string script) =>
-        ["/bin/sh", "-ec", BackupScripts.Prelude + script, "backup"];
+    /// <summary>Whether only a node of feature level 4 can run the container.</summary>
+    public static bool NeedsEngine(ContainerSpec container) =>
+        container.Command is [BackupLabels.CliPath, "backup", Verb, "--", _];
+
+    /// <summary>Returns the job with a command that all nodes which may get it can run.</summary>
+    /// <param name="job">A job that needs the engine.</param>
+    /// <param name="nodes">All nodes. Below feature level 4 of the cluster, none of them has a level.</param>
+    public static ServiceSpec FitTo(ServiceSpec job, IEnumerable<NodeRecord> nodes)
+    {
+        NodeRecord[] all = [.. nodes];
+        NodeRecord? only = Array.Find(all, node => job.Placement.Constraints.Contains($"node.id=={node.Id}"));
+        NodeRecord[] candidates = only is null ? all : [only];
+        bool allHaveEngine = candidates.All(static node => node.Description.FeatureLevel >= FeatureLevels.Fourth);
+        return allHaveEngine ? job : ForAnyNode(job);
+    }
+
+    /// <summary>Returns a job that needs the engine with a command that older nodes can run, too.</summary>
+    public static ServiceSpec ForAnyNode(ServiceSpec job) =>
+        job with
+        {
+            Container = job.Container with { Command = OlderNodeCommand.Of(action: job.Container.Command[^1]) },
+        };
 
     /// <param name="timeout">Zero means no limit.</param>
     public static string TimeoutSetting(TimeSpan timeout) =>
         string.Create(
             CultureInfo.InvariantCulture,
-            $"{BackupScripts.TimeoutVariable}={(long)Math.Ceiling(timeout.TotalSeconds)}"
+            $"{BackupJobLayout.TimeoutVariable}={(long)Math.Ceiling(timeout.TotalSeconds)}"
         );
-
-    /// <summary>Whether this is a scheduled backup with the first script. One that a user has edited is not.</summary>
-    public static bool IsOutdated(ServiceSpec spec) =>
-        spec is { Schedule: not null, Container.Command: [_, _, var script, _] }
-        && spec.Labels.Get(VolumeSnapshotNames.BackupLabel) is not null
-        && script.EndsWith(FirstScript, StringComparison.Ordinal);
-
-    /// <summary>Returns an outdated job with the current script, which takes the same arguments and secrets.</summary>
-    public static ServiceSpec Upgrade(ServiceSpec spec) =>
-        spec with
-        {
-            Container = spec.Container with
-            {
-                Command = CommandOf(BackupScripts.Backup),
-                StopGracePeriod = spec.Container.StopGracePeriod ?? StopGracePeriod,
-                Env =
-                [
-                    .. spec.Container.Env,
-                    TimeoutSetting(DefaultTimeout),
-                    $"{BackupScripts.SeriesVariable}={DefaultSeries}",
-                ],
-            },
-        };
 }

@@ -19,6 +19,7 @@ internal static class ResticImage
     /// <summary>ssh refuses to run for a user who has no entry.</summary>
     private static readonly byte[] Users = "root:x:0:0:root:/tmp:/bin/sh\n"u8.ToArray();
 
+    /// <summary>The engine needs only the first two. The others are for the scripts of older jobs and command lines.</summary>
     private static readonly string[] Programs = ["restic", "sh", "cat", "sleep", "flock"];
 
     /// <summary>Only SFTP needs it.</summary>

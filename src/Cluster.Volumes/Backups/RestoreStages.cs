@@ -40,7 +40,7 @@ internal sealed class RestoreStages(VolumeStore store, VolumePool pool, TimeProv
             pool.Quotas.Enroll(tree);
             RequireSpace(tree, sizeBytes);
             lease = store.CreateSpare(trees: null);
-            File.WriteAllBytes(Path.Combine(lease, BackupScripts.LeaseFile), []);
+            File.WriteAllBytes(Path.Combine(lease, BackupJobLayout.LeaseFile), []);
         }
         catch
         {

@@ -48,6 +48,8 @@ public sealed class BackupFailureTests(ITestOutputHelper output)
             --keep-last 1 --schedule '0 0 29 2 *'
         fails 'wrong password' cluster backup schedule --password-file wrong
         [[ $(cluster secret ls -q | wc -l) == 3 ]]
+        cluster secret create own password
+        cluster backup schedule --secret own
 
         # These come after the schedule. The global service has no claim, and marks an empty volume.
         cluster service create -q --name db --constraint node.hostname==m1 --mount source=rows,target=/data lab/web:1
@@ -62,6 +64,7 @@ public sealed class BackupFailureTests(ITestOutputHelper output)
         cluster backup run
         head -c 4M /dev/urandom | tee rows >"$(path rows)/file"
         cluster backup run
+        [[ $(cluster backup ls --from "$repository" "${keys[@]}" --secret own --format '{{.Status}}') == complete ]]
         [[ $(statuses) == complete && $(cluster volume backup ls -q rows | wc -l) == 1 ]]
 
         head -c 4M /dev/urandom | tee newer >"$(path rows)/file"
@@ -77,6 +80,7 @@ public sealed class BackupFailureTests(ITestOutputHelper output)
         cluster node leave --force
         cluster volume rm archive notes
         fails 'wrong password' "${restore[@]}" --password-file wrong
+        fails 'runs without one: give --password-file' "${restore[@]}" --secret own
         "${restore[@]}" --password-file password --dry-run >said 2>&1
         grep -e "--constraint-rm 'node.hostname!=new' picky" said
         grep 'this machine has a volume rows' said

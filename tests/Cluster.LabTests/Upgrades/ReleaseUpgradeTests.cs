@@ -42,8 +42,9 @@ public sealed class ReleaseUpgradeTests(ReleaseLabFixture fixture, ITestOutputHe
         var (released, today) = (ReleaseLabFixture.Released, Environment.GetEnvironmentVariable("CLUSTER_PROGRAMS")!);
         await CreateAsync(lab, ct);
         var containers = await UntouchedContainers.ListAsync(lab, lab.Hosts, ct);
-        var volume = new UpgradedVolume(lab);
+        var volume = new UpgradedVolume(lab, Password);
         await volume.CreateAsync(ct); // Its task is not among the untouched containers, because it moves.
+        await volume.ScheduleBackupAsync(ct);
         var stacks = new UpgradedStacks(lab, ct);
         await stacks.BeginAsync();
         var route = new UpgradedRoute(lab);
@@ -65,7 +66,9 @@ public sealed class ReleaseUpgradeTests(ReleaseLabFixture fixture, ITestOutputHe
 
         // The two workers run different builds now, and each build sends the volume to the other.
         await volume.MoveAsync(ct);
+        await volume.AssertBackupHasAllLinesAsync(today, ct);
         await volume.MoveAsync(ct);
+        await volume.AssertBackupHasAllLinesAsync(today, ct);
         foreach (var host in (string[])[leader, lab.Workers[0]]) await UpgradeAsync(host, today);
         await RestartLaterAsync(lab, starts: 3, ct);
         (await lab.ClusterAsync(lab.Workers[0], ["rm", "-f", "-v", "later"], ct)).OrThrow();
@@ -89,6 +92,7 @@ public sealed class ReleaseUpgradeTests(ReleaseLabFixture fixture, ITestOutputHe
         await IsWholeAsync(lab, ct);
         await volume.MoveAsync(ct);
         await volume.AssertSnapshotRestoresAsync(ct);
+        await volume.AssertScheduledBackupRunsTheEngineAsync(ct);
         await Task.WhenAll(volume.RemoveServiceAsync(ct), stacks.FinishAsync());
         await RemoveAsync(lab, ct);
 

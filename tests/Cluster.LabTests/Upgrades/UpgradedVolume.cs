@@ -3,14 +3,18 @@ using Xunit;
 
 namespace Cluster.LabTests.Upgrades;
 
-/// <summary>A replicated volume with a snapshot that the release creates, and a service that uses it on two workers.</summary>
-internal sealed class UpgradedVolume(Lab lab)
+/// <summary>A replicated volume with a snapshot and a backup job that the release creates, and a service that uses it on two workers.</summary>
+internal sealed class UpgradedVolume(Lab lab, string password)
 {
     private const string Name = "ledger";
+    private const string Job = $"backup-{Name}";
     private const string FirstLine = "before-the-snapshot";
 
     private readonly List<string> _lines = [];
     private string _snapshotNode = "";
+
+    /// <summary>All hosts of the lab share it.</summary>
+    private string Repository => Path.Combine(lab.StateDirectory, "backups");
 
     public async Task CreateAsync(CancellationToken ct)
     {
@@ -40,6 +44,48 @@ internal sealed class UpgradedVolume(Lab lab)
         await RunAsync(["volume", "restore", "--node", _snapshotNode, "--to", "restored", Name, "released"], ct);
         string file = Path.Combine(lab.HostOf(_snapshotNode).StateDirectory, "volumes/restored/lines");
         Assert.Equal([FirstLine], await File.ReadAllLinesAsync(file, ct));
+    }
+
+    /// <summary>The release stores a job with its script.</summary>
+    public async Task ScheduleBackupAsync(CancellationToken ct)
+    {
+        Directory.CreateDirectory(Repository);
+        string[] schedule = ["--to", Repository, "--secret", "password", "--schedule", "0 0 29 2 *"];
+        await RunAsync(["volume", "backup", "create", .. schedule, Name], ct);
+    }
+
+    /// <summary>Uses today's command line, whichever build the volume's node runs.</summary>
+    public async Task AssertBackupHasAllLinesAsync(string programs, CancellationToken ct)
+    {
+        string[] command = [Path.Combine(programs, "cluster"), "volume", "backup", "create", "--keep-last", "1", Name];
+        (await lab.ExecuteAsync(lab.Managers[0], command, ct)).OrThrow();
+        Assert.Equal(_lines, await ReadNewestBackupAsync(ct));
+    }
+
+    public async Task AssertScheduledBackupRunsTheEngineAsync(CancellationToken ct)
+    {
+        await Eventually.HoldsAsync(
+            $"{Job} runs the engine",
+            Eventually.Patience,
+            async token =>
+            {
+                CommandResult job = await lab.ClusterAsync(["service", "inspect", Job], token);
+                return job.Output.Contains("/bin/sh", StringComparison.Ordinal) ? job.Output : null;
+            },
+            ct
+        );
+        await RunAsync(["service", "update", "--schedule", "*/2 * * * * *", Job], ct);
+        await Eventually.HoldsAsync(
+            $"{Job} saves all lines",
+            Eventually.Patience,
+            async token =>
+            {
+                IReadOnlyList<string> saved = await ReadNewestBackupAsync(token);
+                return saved.SequenceEqual(_lines) ? null : string.Join(' ', saved);
+            },
+            ct
+        );
+        await RunAsync(["service", "rm", "--wait", Job], ct);
     }
 
     public Task RemoveServiceAsync(CancellationToken ct) => RunAsync(["service", "rm", "--wait", Name], ct);
@@ -80,6 +126,14 @@ internal sealed class UpgradedVolume(Lab lab)
             ct
         );
         return row!.Split(' ')[0];
+    }
+
+    private async Task<IReadOnlyList<string>> ReadNewestBackupAsync(CancellationToken ct)
+    {
+        string[] restic = ["env", $"RESTIC_PASSWORD={password}", "restic", "--no-cache", "--no-lock", "-r", Repository];
+        return (await lab.ExecuteAsync(lab.Managers[0], [.. restic, "dump", "latest", "/data/lines"], ct))
+            .OrThrow()
+            .Lines;
     }
 
     private async Task AppendAsync(string line, CancellationToken ct)

@@ -148,12 +148,22 @@ public sealed class VolumeDataTests(TwoMachinesFixture fixture, ITestOutputHelpe
         cluster volume backup create --to "${repository[@]}" --keep-last 1 notes
         [[ $(cluster volume backup ls --from "${repository[@]}" -q notes | wc -l) == 1 ]]
 
-        cluster secret rm password; cluster volume rm notes
+        # This image lacks most libraries of the engine. Its restic fails if the job has the daemon's socket.
+        mkdir image; cp "$(command -v restic)" image/real
+        printf '#!/bin/sh\n[ ! -e /run/cluster ] && exec /real "$@"\n' >image/restic; chmod +x image/restic
+        printf 'FROM lab/web:1\nCOPY real /\nCOPY restic /bin/\n' >image/Dockerfile
+        cluster image build -q -t own-restic image
+        echo secret >password
+        cluster volume backup restore --from "$PWD/repository" --password-file password --image own-restic notes again
+        [[ $(cluster volume save again | tar -xO ./file) == hello ]]
+        [[ $(cluster secret ls --format '{{.Name}}') == password ]]
+
+        cluster secret rm password; cluster volume rm notes again; cluster image rm own-restic
         rm -r "$PWD"
         """;
 
     [Fact]
-    public Task A_stopped_backup_does_not_keep_the_next_one_from_pruning() => RunAsync(StoppedJobScript);
+    public Task A_stopped_backup_leaves_no_lock_and_jobs_run_in_other_images() => RunAsync(StoppedJobScript);
 
     [Fact]
     public Task Restores_are_atomic_and_reach_the_service() => RunAsync(RestoreScript);

@@ -104,7 +104,7 @@ internal sealed class DrillJobCommand : CliCommand
             throw new CliException($"backups now go to {repository.Address}: run 'cluster backup verify' again");
         }
 
-        string location = repository.IsMounted ? BackupScripts.Repository : repository.Address;
+        string location = repository.IsMounted ? BackupJobLayout.Repository : repository.Address;
         Dictionary<Credential, byte[]> credentials = Credential
             .NeededFor(location)
             .ToDictionary(static one => one, Read);

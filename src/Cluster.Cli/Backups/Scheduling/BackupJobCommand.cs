@@ -1,5 +1,6 @@
 using Cluster.Backups.Catalog;
 using Cluster.Backups.Scheduling;
+using Cluster.Model.Volumes;
 
 namespace Cluster.Cli.Backups.Scheduling;
 
@@ -22,13 +23,11 @@ internal sealed class BackupJobCommand : CliCommand
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
-        string location = Context.Environment("RESTIC_REPOSITORY")
+        string location = Context.Environment(BackupJobLayout.LocationVariable)
             ?? throw new CliException("only the backup job runs this command: use 'cluster backup run'");
         SavedState state = await SavedState.ReadAsync(daemon, ct);
         BackupSchedule schedule = BackupSchedule.Of(BackupSchedule.RequireJob(state.Services).Spec);
-        Dictionary<Credential, byte[]> credentials = Credential
-            .NeededFor(location)
-            .ToDictionary(static one => one, static one => File.ReadAllBytes($"/run/secrets/{one.File}"));
+        Dictionary<Credential, byte[]> credentials = Credential.ReadSecrets(location, BackupJobLayout.Secrets);
         using LocalRepository repository = new(Context, schedule.Repository.Address, location, credentials);
 
         TimeSpan timeout = schedule.Timeout > TimeSpan.Zero ? schedule.Timeout : Timeout.InfiniteTimeSpan;

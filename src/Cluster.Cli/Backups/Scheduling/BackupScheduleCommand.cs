@@ -73,7 +73,9 @@ internal sealed class BackupScheduleCommand : CliCommand
             .NeededFor(address)
             .ToDictionary(
                 static one => one,
-                one => ChooseSecret(daemon, state, present, one, given.GetValueOrDefault(one))
+                one =>
+                    _credentials.SecretOf(one, flags)
+                    ?? ChooseSecret(daemon, state, present, one, given.GetValueOrDefault(one))
             );
 
         BackupSchedule schedule = new(
@@ -175,6 +177,11 @@ internal sealed class BackupScheduleCommand : CliCommand
             if (credential == Credential.Password && path is null)
             {
                 value = password ?? "as before";
+            }
+
+            if (_credentials.SecretOf(credential, flags) is { } secret)
+            {
+                value = $"the content of the secret {secret}";
             }
 
             await Output.WriteLineAsync($"  {credential.Description}: {value}");

@@ -1,32 +1,15 @@
+using Cluster.Backups.Catalog;
 using Cluster.Backups.Volumes;
+using Cluster.Cli.Backups;
 using Cluster.Model.Volumes;
 
 namespace Cluster.Cli.Volumes.Backups;
 
-/// <summary>The flags that name a repository and its secrets.</summary>
+/// <summary>The flags that name a repository and its credentials.</summary>
 internal sealed class RepositoryFlags
 {
     private readonly Option<string> _address;
-
-    private readonly Option<string> _secret = new("--secret")
-    {
-        Description = "Secret that contains the password that encrypts the repository",
-    };
-
-    private readonly Option<string> _s3Secret = new("--s3-secret")
-    {
-        Description = "Secret that contains ACCESS_KEY:SECRET_KEY for S3",
-    };
-
-    private readonly Option<string> _sshKeySecret = new("--ssh-key-secret")
-    {
-        Description = "Secret that contains the private SSH key for SFTP, without a passphrase",
-    };
-
-    private readonly Option<string> _hostKeySecret = new("--host-key-secret")
-    {
-        Description = "Secret that contains the public key of the SFTP server, as ssh-keyscan prints it",
-    };
+    private readonly CredentialFlags _credentials = new();
 
     private readonly Option<string> _image = new("--image")
     {
@@ -47,27 +30,38 @@ internal sealed class RepositoryFlags
         };
     }
 
-    public IEnumerable<Option> Options => [_address, _secret, _s3Secret, _sshKeySecret, _hostKeySecret, _image];
+    public IEnumerable<Option> Options => [_address, .. _credentials.Options, _image];
 
     public string? AddressOf(ParseResult flags) => flags.GetValue(_address);
 
+    /// <param name="context">Reads the files.</param>
     /// <param name="flags">The command line.</param>
     /// <param name="usual">Supplies what the flags leave open, or is null.</param>
     /// <param name="whyNoDefault">Completes the error for a missing address.</param>
-    public BackupRepository Read(ParseResult flags, BackupRepository? usual, string whyNoDefault)
+    /// <param name="secrets">Stores the credentials that are given as files.</param>
+    /// <param name="ct">Cancels the calls.</param>
+    public async Task<BackupRepository> ReadAsync(
+        CliContext context,
+        ParseResult flags,
+        BackupRepository? usual,
+        string whyNoDefault,
+        CredentialSecrets secrets,
+        CancellationToken ct
+    )
     {
         string address = AddressOf(flags)
             ?? usual?.Address
             ?? throw new CliException($"{_address.Name} is missing, and {whyNoDefault}");
-        string secret = flags.GetValue(_secret)
-            ?? usual?.Secret
-            ?? throw new CliException("--secret is missing: it names the secret with the repository's password");
-        string s3Secret = flags.GetValue(_s3Secret) ?? usual?.S3Secret ?? "";
-        string image = flags.GetValue(_image) ?? usual?.Image ?? VolumeSnapshotNames.ResticImage;
-        return new BackupRepository(address, secret, s3Secret, image)
+        Dictionary<Credential, string> names = await _credentials.StoreGivenAsync(context, flags, address, secrets, ct);
+        if (usual is not null)
         {
-            SshKeySecret = flags.GetValue(_sshKeySecret) ?? usual?.SshKeySecret ?? "",
-            HostKeySecret = flags.GetValue(_hostKeySecret) ?? usual?.HostKeySecret ?? "",
-        };
+            names.TryAdd(Credential.Password, usual.Secret);
+            names.TryAdd(Credential.S3Key, usual.S3Secret);
+            names.TryAdd(Credential.SshKey, usual.SshKeySecret);
+            names.TryAdd(Credential.HostKey, usual.HostKeySecret);
+        }
+
+        string image = flags.GetValue(_image) ?? usual?.Image ?? VolumeSnapshotNames.ResticImage;
+        return Credential.RepositoryOf(address, names) with { Image = image };
     }
 }

@@ -1,3 +1,4 @@
+using Cluster.Backups.Catalog;
 using Cluster.Backups.Volumes;
 using Cluster.Client.Volumes;
 using Cluster.Model.Backups;
@@ -30,10 +31,25 @@ internal abstract class VolumeBackupCommand : VolumeCommand
     /// <summary>Whether the command reads existing backups, so that newer ones in another repository matter.</summary>
     protected virtual bool ReadsBackups => true;
 
+    protected sealed override Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
+    {
+        CredentialSecrets secrets = new(daemon);
+        return secrets.UseAsync(() => RunAsync(flags, daemon, secrets, ct), Context.Error);
+    }
+
+    /// <summary>Does the work. The secrets that it creates for credential files end with it, unless it keeps them.</summary>
+    protected abstract Task RunAsync(
+        ParseResult flags,
+        DaemonConnection daemon,
+        CredentialSecrets secrets,
+        CancellationToken ct
+    );
+
     /// <summary>Takes what the flags leave open from the volume's backup job, or else from the cluster's.</summary>
     protected async Task<BackupRepository> ReadRepositoryAsync(
         ParseResult flags,
         DaemonConnection daemon,
+        CredentialSecrets secrets,
         string volume,
         CancellationToken ct
     )
@@ -75,7 +91,7 @@ internal abstract class VolumeBackupCommand : VolumeCommand
             known.Length > 1
                 ? $"volume {volume} has several backup jobs"
                 : $"volume {volume} has no scheduled backup to take it from";
-        return Repository.Read(flags, known is [var only] ? only : null, because);
+        return await Repository.ReadAsync(Context, flags, known is [var only] ? only : null, because, secrets, ct);
     }
 
     /// <summary>

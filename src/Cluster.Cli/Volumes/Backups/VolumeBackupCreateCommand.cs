@@ -1,4 +1,5 @@
 using Cluster.Api.V1;
+using Cluster.Backups.Catalog;
 using Cluster.Backups.Volumes;
 using Cluster.Cli.Services.Flags;
 using Cluster.Client.Services;
@@ -36,7 +37,12 @@ internal sealed class VolumeBackupCreateCommand : VolumeBackupCommand
 
     protected override bool ReadsBackups => false;
 
-    protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
+    protected override async Task RunAsync(
+        ParseResult flags,
+        DaemonConnection daemon,
+        CredentialSecrets secrets,
+        CancellationToken ct
+    )
     {
         string volume = flags.GetRequiredValue(_volume);
         BackupSettings settings = new()
@@ -44,7 +50,7 @@ internal sealed class VolumeBackupCreateCommand : VolumeBackupCommand
             Keep = _run.ReadKeep(flags)?.ToResticOptions() ?? [],
             Timeout = _run.ReadTimeout(flags) ?? BackupJobs.DefaultTimeout,
         };
-        BackupRepository repository = await ReadRepositoryAsync(flags, daemon, volume, ct);
+        BackupRepository repository = await ReadRepositoryAsync(flags, daemon, secrets, volume, ct);
         string name = flags.GetValue(_name) ?? NameOf(volume);
         ServiceSpec job = _schedule.Apply(repository.Backup(name, volume, settings), flags);
         if (job.Schedule is null && flags.GetValue(_name) is not null)
@@ -72,6 +78,7 @@ internal sealed class VolumeBackupCreateCommand : VolumeBackupCommand
         await RequireCreatableAsync(daemon, job, ct);
         await client.CheckAsync(node.Found.NodeId, ct);
         Service created = await new JobRunner(daemon, Context).CreateAsync(JobRunner.On(job, pinnedNode), ct);
+        secrets.Keep();
         await Output.WriteLineAsync(job.Name);
         await Output.FlushAsync(ct);
         await WarnOfFullCopiesAsync(node, volume);

@@ -1,3 +1,4 @@
+using Cluster.Backups.Catalog;
 using Cluster.Backups.Volumes;
 using Cluster.Client.Volumes;
 
@@ -30,7 +31,12 @@ internal sealed class VolumeBackupListCommand : VolumeBackupCommand
         _quiet = Switch("--quiet", "Print only ids", "-q");
     }
 
-    protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
+    protected override async Task RunAsync(
+        ParseResult flags,
+        DaemonConnection daemon,
+        CredentialSecrets secrets,
+        CancellationToken ct
+    )
     {
         string? volume = flags.GetValue(_volume);
         if (volume is null && Repository.AddressOf(flags) is null)
@@ -38,7 +44,7 @@ internal sealed class VolumeBackupListCommand : VolumeBackupCommand
             throw new CliException("name a volume, or a repository with --from");
         }
 
-        BackupRepository repository = await ReadRepositoryAsync(flags, daemon, volume ?? "", ct);
+        BackupRepository repository = await ReadRepositoryAsync(flags, daemon, secrets, volume ?? "", ct);
         VolumeNode? node = await FindRepositoryNodeAsync(flags, daemon, repository, volume ?? "", ct);
         RepositoryClient client = new(daemon, Context, repository);
         IReadOnlyList<VolumeBackup> backups = await client.ListAsync(volume, node?.Found.NodeId, ct);

@@ -1,4 +1,5 @@
 using Cluster.Api.V1;
+using Cluster.Backups.Catalog;
 using Cluster.Backups.Volumes;
 using Cluster.Client.Volumes;
 using Grpc.Core;
@@ -29,10 +30,15 @@ internal sealed class VolumeBackupRestoreCommand : VolumeBackupCommand
         _backup = Text("--backup", "Backup id from 'cluster volume backup ls' (default: the volume's newest backup)");
     }
 
-    protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
+    protected override async Task RunAsync(
+        ParseResult flags,
+        DaemonConnection daemon,
+        CredentialSecrets secrets,
+        CancellationToken ct
+    )
     {
         string volume = flags.GetRequiredValue(_volume);
-        BackupRepository repository = await ReadRepositoryAsync(flags, daemon, volume, ct);
+        BackupRepository repository = await ReadRepositoryAsync(flags, daemon, secrets, volume, ct);
         RestoreTarget target = await RestoreTarget.ReadAsync(daemon, volume, ct);
         RepositoryClient client = new(daemon, Context, repository);
         if (flags.GetValue(_newVolume) is not { } newVolume)

@@ -13,7 +13,7 @@ public sealed class StaleLockTests : IDisposable
     /// <summary>A lock is named after its SHA-256 hash. A file with another name is still being written.</summary>
     private static readonly string LockPattern = new('?', 64);
 
-    private readonly ScriptSandbox _sandbox = new();
+    private readonly JobSandbox _sandbox = new();
 
     private string LockDirectory => _sandbox.PathOf("repository/locks");
 
@@ -22,17 +22,16 @@ public sealed class StaleLockTests : IDisposable
     public void Dispose() => _sandbox.Dispose();
 
     [Theory]
-    [InlineData("kill -TERM $PPID; exec env --default-signal=INT sleep 600", "interrupted")]
+    [InlineData(": >$ROOT/stop; exec sleep 600", "interrupted")]
     [InlineData("echo 'out of memory' >&2; exit 137", "out of memory")]
     public async Task A_job_that_ends_early_removes_the_lock_of_its_restic(string ending, string reason)
     {
         _sandbox.Fake(
             "restic",
             $$"""
-            PATH=${PATH#*:}
             [ "$1" = backup ] || exec restic "$@"
-            mkfifo "$TMPDIR/input"
-            restic backup --stdin <>"$TMPDIR/input" &
+            mkfifo "$ROOT/input"
+            restic backup --stdin <>"$ROOT/input" &
             until [ -e {{LockDirectory}}/{{LockPattern}} ]; do kill -0 $! || exit; sleep 0.01; done
             kill -KILL $!
             wait
@@ -40,16 +39,19 @@ public sealed class StaleLockTests : IDisposable
             """
         );
 
-        ScriptResult result = await _sandbox.RunAsync(ScriptSandbox.Repository.Backup("job", "db", new()));
+        using CancellationTokenSource stop = new();
+        Task<JobResult> job = _sandbox.RunAsync(JobSandbox.Repository.Backup("job", "db", new()), stop.Token);
+        await _sandbox.WaitForFileAsync("stop", job);
+        await stop.CancelAsync();
 
-        result.AssertFailed(reason);
+        (await job).AssertFailed(reason);
         Assert.Empty(Locks);
     }
 
     [Fact]
     public async Task An_interrupted_cluster_backup_removes_only_its_own_lock()
     {
-        (await _sandbox.RunAsync(BackupScripts.Check)).OrFail();
+        (await _sandbox.RunAsync(JobSandbox.Job(BackupActions.Check))).OrFail();
         string location = _sandbox.PathOf("repository");
         using LocalRepository repository = new(
             new CliContext

@@ -1,0 +1,77 @@
+using Cluster.Backups.Scheduling;
+using Cluster.Containers.Backups;
+using Cluster.Containers.Spec;
+using Cluster.Model.Backups;
+using Cluster.Model.Specs;
+using Cluster.Model.Volumes;
+using Xunit;
+
+namespace Cluster.UnitTests.Volumes.Backups;
+
+public sealed class CliMountsTests : IDisposable
+{
+    private const string Socket = "/run/cluster/clusterd.sock";
+
+    private readonly JobSandbox _sandbox = new();
+
+    public CliMountsTests() => _sandbox.Write("programs/cluster", "");
+
+    public void Dispose() => _sandbox.Dispose();
+
+    [Theory]
+    [InlineData(VolumeSnapshotNames.ResticImage, false)]
+    [InlineData("restic/restic", false)]
+    [InlineData("restic/restic", true)]
+    public void A_volume_job_gets_only_the_program_and_it_hides_nothing_of_the_image(string image, bool hasAssemblies)
+    {
+        if (hasAssemblies)
+        {
+            _sandbox.Write("programs/cluster.dll", "");
+        }
+
+        OciMount[] mounts = MountsOf(
+            (JobSandbox.Repository with { Image = image }).Backup("job", "db", new()).Container
+        );
+
+        Assert.Contains(mounts, static mount => mount.Destination == BackupLabels.CliPath);
+        Assert.All(mounts, static mount =>
+            Assert.StartsWith("/opt/cluster/", mount.Destination, StringComparison.Ordinal)
+        );
+        Assert.All(mounts, static mount => Assert.Contains("ro", mount.Options));
+        Assert.DoesNotContain(mounts, static mount => mount.Source.StartsWith("/run", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Only_the_image_of_the_node_gets_the_socket()
+    {
+        ContainerSpec job = BackupSchedule.WithCli(JobSandbox.Job(BackupActions.Check)).Container;
+        Assert.Contains(MountsOf(job), static mount => mount.Destination == Socket);
+        Assert.DoesNotContain(MountsOf(job with { Image = "restic/restic" }), static mount =>
+            mount.Destination == Socket
+        );
+    }
+
+    [Fact]
+    public void The_labels_of_an_image_mount_nothing()
+    {
+        Labels labels = Labels.Empty.With(BackupLabels.Cli, "").With(BackupLabels.Engine, "");
+        Assert.Empty(MountsOf(new ContainerSpec { Image = "stranger", Labels = labels }));
+    }
+
+    [Fact]
+    public void Libraries_are_found_after_their_upgrade()
+    {
+        SystemLibraries found = SystemLibraries.Parse([
+            "7f00-7f01 r--p 00000000 fe:01 11   /usr/lib/x86_64-linux-gnu/libssl.so.3",
+            "7f01-7f02 r--p 00000000 fe:01 12   /lib/x86_64-linux-gnu/libc.so.6 (deleted)",
+            "7f02-7f03 r--p 00000000 fe:01 13   /lib/x86_64-linux-gnu/ld-linux-x86-64.so.2 (deleted)",
+            "7ffc-7ffd rw-p 00000000 00:00 0    [stack]",
+        ]);
+
+        Assert.Equal("/lib/x86_64-linux-gnu/ld-linux-x86-64.so.2", found.Loader);
+        Assert.Equal(["/lib/x86_64-linux-gnu", "/usr/lib/x86_64-linux-gnu"], found.Directories);
+    }
+
+    private OciMount[] MountsOf(ContainerSpec container) =>
+        [.. new CliMounts("/run/cluster", _sandbox.PathOf("programs")).Make(container, () => _sandbox.PathOf("tmp"))];
+}

@@ -33,8 +33,8 @@ internal static class SecretRevisions
     }
 
     /// <summary>
-    /// Updates services that use an older revision to this one, following their update policies. A job is not run
-    /// again; its next run uses the new revision.
+    /// Updates services that use an older revision to this one, following their update policies. A job or a finished
+    /// one-shot service is not run again; its next run uses the new revision.
     /// </summary>
     public static void Spread(WorkingTransaction transaction, SecretRecord newest)
     {
@@ -48,6 +48,7 @@ internal static class SecretRevisions
             ServiceRecord changed = ServiceRevisions.Change(transaction, service, With(service.Spec, newest)) with { Job = service.Job };
             if (service is { Job: not null, IsRunSkipped: true }) changed = changed with { IsRunSkipped = true, Gate = null };
             if (transaction.GetTemplate(changed.Template) is null) transaction.Put(TaskTemplates.From(changed.Spec));
+            if (OneShotServices.HasFinished(transaction, service)) changed = OneShotServices.KeepFinished(transaction, service, changed);
             RevisionHistory.Keep(transaction, service, changed, new TransactionWriter(transaction));
             transaction.Put(changed);
         }

@@ -265,15 +265,26 @@ public static class CloneCommands
     private static void SkipCompletedJobs(WorkingTransaction transaction, StackRecord stack, StackSpec source)
     {
         CloneNames names = new(stack);
-        foreach (ServiceSpec job in source.Services.Where(one => one.Mode.IsJob() || Migrations.IsOne(source, one)))
+        foreach (ServiceSpec service in source.Services.Where(HasCompleted))
         {
-            bool hasCompleted =
-                stack.CloneInfo!.IsFromBackup
-                || Migrations.HasCompleted(transaction, transaction.FindServiceByName(job.Name)!);
-            if (hasCompleted && transaction.FindServiceByName(names.Of(job.Name)) is { } copy)
+            if (transaction.FindServiceByName(names.Of(service.Name)) is { } copy)
             {
                 transaction.Put(Migrations.Skip(transaction, copy, "it has completed in the original stack"));
             }
+        }
+
+        bool HasCompleted(ServiceSpec service)
+        {
+            bool isMeantToEnd = service.Mode.IsJob() || Migrations.IsOne(source, service);
+            if (stack.CloneInfo!.IsFromBackup)
+            {
+                return isMeantToEnd;
+            }
+
+            ServiceRecord original = transaction.FindServiceByName(service.Name)!;
+            return isMeantToEnd
+                ? Migrations.HasCompleted(transaction, original)
+                : OneShotServices.HasFinished(transaction, original);
         }
     }
 }

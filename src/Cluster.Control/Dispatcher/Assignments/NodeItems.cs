@@ -138,7 +138,7 @@ internal sealed record NodeItems(ItemGroup Items, ValueList<NetworkId> Networks,
     private static bool IsNews(StoreView view, TaskRecord before, TaskRecord after) =>
         before.NodeId != after.NodeId || before.AssignedState != after.AssignedState || IsIn(before) != IsIn(after)
             || before.Addresses.Count < after.Addresses.Count || before.UnhealthyAction != after.UnhealthyAction
-            || (before.IsLive() != after.IsLive() && HasNeeds(view, after));
+            || before.Template != after.Template || (before.IsLive() != after.IsLive() && HasNeeds(view, after));
 
     /// <summary>Whether the node holds items for the task that it can drop once the task has terminated.</summary>
     private static bool HasNeeds(StoreView view, TaskRecord task) =>

@@ -11,10 +11,14 @@ public static class StackSnapshotCodec
             Name = model.Name,
             Revision = model.Revision,
             Volumes = { model.Volumes.Select(ToProto) },
+            Secrets = { model.Secrets.Select(ToProto) },
         };
 
     public static StackSnapshot ToModel(this V1.StackSnapshot proto) =>
-        new(proto.Name, proto.Revision, proto.Volumes.Select(ToModel).ToValueList());
+        new(proto.Name, proto.Revision, proto.Volumes.Select(ToModel).ToValueList())
+        {
+            Secrets = proto.Secrets.Select(ToModel).ToValueList(),
+        };
 
     public static V1.DataRollback ToProto(this DataRollback model) =>
         new()
@@ -45,4 +49,10 @@ public static class StackSnapshotCodec
         };
 
     private static SnapshotVolume ToModel(V1.SnapshotVolume proto) => new(proto.Name, proto.Node, proto.DataId);
+
+    private static V1.SnapshotSecret ToProto(SnapshotSecret model) =>
+        new() { Id = model.Id.ToString(), Revision = model.Revision };
+
+    private static SnapshotSecret ToModel(V1.SnapshotSecret proto) =>
+        new(FieldReader.RequiredId<SecretId>(proto.Id, "id"), proto.Revision);
 }

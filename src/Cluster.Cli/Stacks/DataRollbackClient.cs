@@ -29,7 +29,7 @@ internal sealed class DataRollbackClient(CliContext context, DaemonConnection da
 
         // The leader may finish a rollback meanwhile, after which the default would be to undo it.
         int wanted = revision == 0 ? stack.DataRollback?.Target.Revision ?? 0 : revision;
-        StackSnapshot target = await CheckAsync(wanted, asks || !IsQuiet ? context.Error : TextWriter.Null, ct);
+        StackSnapshot target = await CheckAsync(wanted, asks || !IsQuiet ? context.Error : null, ct);
         if (asks)
         {
             await Confirmation.AskAsync(context, $"Roll back stack {stack.Name} with its data?", "rolled back", ct);
@@ -128,12 +128,13 @@ internal sealed class DataRollbackClient(CliContext context, DaemonConnection da
         }
     }
 
-    private async Task<StackSnapshot> CheckAsync(int revision, TextWriter writer, CancellationToken ct)
+    /// <summary>Writes the plan, or without a writer only its warnings.</summary>
+    private async Task<StackSnapshot> CheckAsync(int revision, TextWriter? writer, CancellationToken ct)
     {
         RollbackStackDataResponse response = await SendAsync(DataRollbackStep.Check, revision, ct);
-        foreach (string line in response.Plan)
+        foreach (string line in writer is null ? response.Warnings : response.Plan)
         {
-            await writer.WriteLineAsync(Visible.Value(line));
+            await (writer?.WriteLineAsync(Visible.Value(line)) ?? daemon.WarnAsync(Visible.Value(line)));
         }
 
         return response.Stack.DataRollback.Target;

@@ -24,7 +24,10 @@ public sealed class DataRollbackCommands(WorkingTransaction transaction, StackRe
 
     private const string PauseReason = "after a rollback";
 
-    /// <summary>Writes nothing. Returns the stack with the rollback that has begun or would begin, and its changes.</summary>
+    /// <summary>
+    /// Writes nothing. Returns the stack with the rollback that has begun or would begin, and its changes. The notes name
+    /// the secrets that may not fit the restored data.
+    /// </summary>
     /// <param name="revision">See <see cref="SnapshotHistory.Find"/>.</param>
     public Result<StackDeployment> Plan(int revision)
     {
@@ -42,10 +45,18 @@ public sealed class DataRollbackCommands(WorkingTransaction transaction, StackRe
             return error;
         }
 
+        Revision? former = transaction.GetRevision(new(stack.Id.Value, target.Revision));
         Savepoint before = transaction.Mark();
         Result<StackDeployment> trial = RestoreSpecs(target);
+        string[] notes = trial.IsOk ? [.. SnapshotSecrets.DescribeUnrestored(transaction, former!, target)] : [];
         transaction.RollbackTo(before);
-        return trial.IsOk ? trial.Value with { Stack = stack with { DataRollback = chosen.Value } } : trial;
+        return trial.IsOk
+            ? trial.Value with
+            {
+                Stack = stack with { DataRollback = chosen.Value },
+                Notes = notes,
+            }
+            : trial;
     }
 
     /// <param name="revision">The revision to restore.</param>
@@ -158,6 +169,10 @@ public sealed class DataRollbackCommands(WorkingTransaction transaction, StackRe
             return error;
         }
 
+        StackSnapshot replaced = new(rollback.KeepAs, stack.Revision.Number, rollback.Target.Volumes)
+        {
+            Secrets = SnapshotSecrets.InUse(transaction, stack.Name),
+        };
         Savepoint before = transaction.Mark();
         Result<StackDeployment> restored = RestoreSpecs(rollback.Target);
         if (!restored.IsOk)
@@ -168,7 +183,6 @@ public sealed class DataRollbackCommands(WorkingTransaction transaction, StackRe
 
         StackHold.ForgetReplacedVersion(transaction, stack.Name);
         OutdateReplicas(rollback.Target);
-        StackSnapshot replaced = new(rollback.KeepAs, stack.Revision.Number, rollback.Target.Volumes);
         StackRecord next = SnapshotHistory.Add(transaction, restored.Value.Stack, replaced);
         return GitSourceCommands.PauseAfter(transaction, restored.Value with { Stack = next }, PauseReason);
     }

@@ -23,6 +23,7 @@ public static class SnapshotHistory
             return error;
         }
 
+        snapshot = snapshot with { Secrets = SnapshotSecrets.InUse(transaction, stack) };
         Result<StackDeployment> deployed = deploy();
         if (!deployed.IsOk || snapshot.Volumes.IsEmpty)
         {

@@ -142,7 +142,7 @@ internal static class FieldTable
             ["ListStacksRequest"] = new("after_stack_id limit"),
             ["RollbackStackRequest"] = new("request_id stack_id revision"),
             ["RollbackStackDataRequest"] = new("request_id stack_id step revision current_revision owner"),
-            ["StackSnapshot"] = new("name revision volumes"),
+            ["StackSnapshot"] = new("name revision volumes", denied: "secrets"),
             ["SnapshotVolume"] = new("name node data_id"),
             ["RemoveStackRequest"] = new("request_id stack_id"),
             ["ListRevisionsRequest"] = new("object_id after_number limit"),

@@ -67,5 +67,14 @@ internal static class DataRollbackPlan
         {
             yield return $"not rolled back: {mount}";
         }
+
+        foreach (string warning in WarningsOf(plan))
+        {
+            yield return warning;
+        }
     }
+
+    /// <summary>Returns the lines about what may lock the services out of their data.</summary>
+    public static IEnumerable<string> WarningsOf(StackDeployment plan) =>
+        plan.Notes.Select(static secret => $"not rolled back: {secret}");
 }

@@ -116,7 +116,12 @@ internal sealed class DataRollbacks(ManagerEventLoop control, NodeVolumeCalls no
             volumes,
             time
         );
-        return new() { Stack = plan.Stack.ToProto(), Plan = { lines } };
+        return new()
+        {
+            Stack = plan.Stack.ToProto(),
+            Plan = { lines },
+            Warnings = { DataRollbackPlan.WarningsOf(plan) },
+        };
     }
 
     private async Task TakeStepAsync(StackRecord locked, CancellationToken ct)

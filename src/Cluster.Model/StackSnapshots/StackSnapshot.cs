@@ -12,7 +12,13 @@ public sealed record StackSnapshot(string Name, int Revision, ValueList<Snapshot
 
     /// <summary>How many a stack keeps, beside that of its last release that worked.</summary>
     public const int Kept = 3;
+
+    /// <summary>The secrets that the stack's services used on this data. Stored since <see cref="FeatureLevels.Fourth"/>.</summary>
+    public ValueList<SnapshotSecret> Secrets { get; init; } = [];
 }
+
+/// <param name="Revision">See <see cref="Objects.SecretRecord.Revision"/>. A hot reload raises it, and keeps the id.</param>
+public sealed record SnapshotSecret(SecretId Id, int Revision);
 
 /// <param name="Node">The name of the node, which a machine keeps when it joins again.</param>
 /// <param name="DataId">See <see cref="Volumes.VolumeIdentity.IdText"/>.</param>

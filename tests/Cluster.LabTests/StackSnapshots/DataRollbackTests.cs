@@ -19,6 +19,7 @@ public sealed class DataRollbackTests(TwoMachinesFixture fixture, ITestOutputHel
         {
             (await lab.RunAsync(["images"], ct)).OrThrow();
             Ledger ledger = new(lab, output, ct);
+            (await lab.ClusterWithInputAsync(Manager, "old", ["secret", "create", "ledger-key", "-"], ct)).OrThrow();
             Shows(
                 "no snapshot is taken",
                 await ledger.DeployAsync("v1", "create table entries as select generate_series(1, 3) n")
@@ -60,7 +61,11 @@ public sealed class DataRollbackTests(TwoMachinesFixture fixture, ITestOutputHel
 
             await ledger.RunAsync($"{Rollback} --force --detach");
             await ledger.HasAsync("v2", rows: "1", migrations: "v1 v2");
-            await ledger.RunAsync($"{Rollback} --force --to 1");
+            (await lab.ClusterWithInputAsync(Manager, "new", ["secret", "update", "ledger-key", "-"], ct)).OrThrow();
+            Shows(
+                "not rolled back: secret ledger-key had revision 1",
+                await ledger.SaysAsync($"{Rollback} --force --quiet --to 1")
+            );
             await ledger.DeployAsync("v3", "insert into entries values (4)");
             await ledger.HasAsync("v3", rows: "1 2 3 4", migrations: "v1 v3");
 
@@ -74,6 +79,7 @@ public sealed class DataRollbackTests(TwoMachinesFixture fixture, ITestOutputHel
             await ledger.HasAsync("v3", rows: "1 2 3 4", migrations: "v1 v3");
 
             await ledger.RunAsync("stack rm ledger");
+            await ledger.RunAsync("secret rm ledger-key");
             await ledger.RunAsync("volume rm --node w1 ledger_data");
             await ledger.RunAsync($"volume rm --node {await ledger.FindPrimaryAsync()} ledger_files");
         });
@@ -106,6 +112,7 @@ public sealed class DataRollbackTests(TwoMachinesFixture fixture, ITestOutputHel
                     image: lab/web:1
                     environment: [RELEASE={{version}}]
                     volumes: ["files:/files:ro"]
+                    secrets: [ledger-key]
                     stop_grace_period: 1s
                     depends_on: {migrate: {condition: service_completed_successfully} }
                     deploy: {update_config: {monitor: 1s} }
@@ -115,6 +122,7 @@ public sealed class DataRollbackTests(TwoMachinesFixture fixture, ITestOutputHel
                     x-cluster-readiness: {test: test -e /up, timeout: 1m}
                     stop_grace_period: 10m
                     deploy: {placement: {constraints: [node.role==worker]} }
+                secrets: {ledger-key: {external: true} }
                 volumes:
                   data:
                   files:
@@ -179,6 +187,9 @@ public sealed class DataRollbackTests(TwoMachinesFixture fixture, ITestOutputHel
             Log(result);
             return result.OrThrow().Output;
         }
+
+        /// <summary>Returns the errors, too.</summary>
+        public async Task<string> SaysAsync(string line) => Log((await CallAsync(line)).OrThrow());
 
         public async Task<string> FailAsync(string line)
         {

@@ -1,3 +1,4 @@
+using System.Text;
 using Cluster.Control.Api;
 using Cluster.Control.StackSnapshots;
 using Cluster.Model;
@@ -25,11 +26,13 @@ public sealed class DataRollbackCommandsTests
         Target = "/data",
     };
 
-    private readonly ControlScene _scene = new();
-    private readonly NodeId _node;
+    private ControlScene _scene = new();
+    private NodeId _node;
     private ServiceMode _migrationMode = ServiceMode.ReplicatedJob;
     private ServiceMode _webMode = ServiceMode.Replicated;
     private string _owner = "first";
+    private ValueList<SecretReference> _usedSecrets = [];
+    private ValueList<SecretSpec> _declaredSecrets = [];
 
     public DataRollbackCommandsTests() => _node = _scene.AddNode();
 
@@ -202,6 +205,66 @@ public sealed class DataRollbackCommandsTests
         Says("until all managers", older.Refuses(tx => Deploy(tx, 1, SnapshotOf(0))));
     }
 
+    [Theory]
+    [InlineData(true, false, "old")]
+    [InlineData(true, true, "new")]
+    [InlineData(false, false, "new")]
+    [InlineData(false, true, "new")]
+    public void A_rotated_secret_is_restored_or_named(bool isDeclared, bool isHotReload, string afterwards)
+    {
+        UsePassword(isDeclared);
+        Release(1);
+        Release(2);
+        Assert.Empty(PlannedNotes());
+
+        SetPassword("new", isHotReload);
+        string[] named =
+            afterwards == "old" ? [] : ["secret password had revision 1 at the snapshot, and keeps revision 2"];
+        Assert.Equal(named, PlannedNotes().Select(static note => note.Split(':')[0]));
+        Begin();
+        Complete();
+        Pass();
+        Assert.Equal(afterwards, PasswordOfDatabase());
+
+        // The data that was set aside has seen the new password.
+        Assert.Empty(PlannedNotes());
+        Begin();
+        Complete();
+        Pass();
+        Assert.Equal("new", PasswordOfDatabase());
+    }
+
+    [Fact]
+    public void A_secret_with_the_content_of_the_snapshot_is_not_named()
+    {
+        UsePassword(isDeclared: false);
+        Release(1);
+        SetPassword("earlier", isHotReload: true);
+        Release(2);
+        Assert.Empty(PlannedNotes());
+
+        SetPassword("new", isHotReload: false);
+        SetPassword("earlier", isHotReload: false);
+        Assert.Empty(PlannedNotes());
+    }
+
+    [Theory]
+    [InlineData(false, "secret password had revision 1")]
+    [InlineData(true, "secret password may have changed")]
+    public void Below_the_feature_level_secrets_are_not_recorded_but_named(bool isHotReload, string note)
+    {
+        _scene = new(featureLevel: FeatureLevels.Third);
+        _node = _scene.AddNode();
+        UsePassword(isDeclared: false);
+        Release(1);
+        Release(2);
+        Assert.Empty(Planned().Secrets);
+        Assert.Empty(PlannedNotes());
+
+        SetPassword("new", isHotReload);
+        Assert.StartsWith(note, Assert.Single(PlannedNotes()), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_held_stack_can_be_removed()
     {
@@ -228,7 +291,12 @@ public sealed class DataRollbackCommandsTests
     {
         ServiceSpec db = ServiceOf("db", 1) with
         {
-            Container = new ContainerSpec { Image = "db:1", Mounts = [Data] },
+            Container = new ContainerSpec
+            {
+                Image = "db:1",
+                Mounts = [Data],
+                Secrets = _usedSecrets,
+            },
         };
         ServiceSpec migration = ServiceOf("migrate", version) with
         {
@@ -240,8 +308,61 @@ public sealed class DataRollbackCommandsTests
             Mode = _webMode,
             DependsOn = [new(migration.Name, DependencyCondition.Completed), new(db.Name, DependencyCondition.Started)],
         };
-        return new StackSpec { Name = "app", Services = [db, migration, web] };
+        return new StackSpec
+        {
+            Name = "app",
+            Services = [db, migration, web],
+            Secrets = _declaredSecrets,
+        };
     }
+
+    private void UsePassword(bool isDeclared)
+    {
+        SecretSpec password = new()
+        {
+            Kind = SecretKind.Secret,
+            Name = "password",
+            Content = [.. "old"u8],
+        };
+        _usedSecrets = [new(SecretKind.Secret, password.Name, default, "password", 0, 0, SecretReference.DefaultMode)];
+        if (isDeclared)
+        {
+            _declaredSecrets = [password with { Labels = Labels.Empty.With(StackRecord.Label, "app") }];
+        }
+        else
+        {
+            _scene.Do(tx => SecretCommands.Create(tx, password, _scene.Ids));
+        }
+    }
+
+    private void SetPassword(string content, bool isHotReload)
+    {
+        SecretRecord now = _scene.State.FindSecretByName(SecretKind.Secret, "password")!;
+        HotReload? reload = isHotReload ? new("") : null;
+        _scene.Do(tx =>
+            SecretCommands.Update(
+                tx,
+                now.Kind,
+                now.Id,
+                now.Meta.Version,
+                now.Labels,
+                [.. Encoding.UTF8.GetBytes(content)],
+                reload,
+                _scene.Ids
+            )
+        );
+        Pass();
+    }
+
+    private string PasswordOfDatabase()
+    {
+        TaskTemplate template = _scene.State.GetTemplate(_scene.CurrentOf(Service("db").Id).Single().Template)!;
+        return Encoding.UTF8.GetString(
+            _scene.State.GetSecret(template.Container.Secrets.Single().Id)!.Content.AsSpan()
+        );
+    }
+
+    private IReadOnlyList<string> PlannedNotes() => Do(static step => step.Plan(0)).Notes;
 
     private ServiceRecord Service(string name) => _scene.State.FindServiceByName($"app_{name}")!;
 

@@ -25,8 +25,11 @@ public interface IVolumeSnapshots
     /// <summary>Creates the volume where snapshots are cheap, or moves an unused volume there.</summary>
     Task PrepareAsync(string volume, CancellationToken ct);
 
-    /// <summary>Keeps the files of the volume as a power failure would leave them now.</summary>
-    Task<VolumeSnapshot> TakeAsync(string volume, string name, CancellationToken ct);
+    /// <summary>
+    /// Keeps the files of the volumes as a power failure would leave them now, with one pause of all their containers. The
+    /// snapshots get the same time. One that exists is not taken again.
+    /// </summary>
+    Task<IReadOnlyList<VolumeSnapshot>> TakeAsync(IReadOnlyList<SnapshotKey> group, CancellationToken ct);
 
     /// <summary>
     /// Copies a snapshot from another node. Only the difference to a snapshot that both nodes have is sent. The
@@ -68,6 +71,9 @@ public interface IVolumeSnapshots
     /// </summary>
     void SetMoving(string volume, bool isMoving);
 }
+
+/// <summary>Names a snapshot on a node.</summary>
+public readonly record struct SnapshotKey(string Volume, string Name);
 
 /// <summary>The files of a volume at one moment. The time is that of the node that took the snapshot.</summary>
 public sealed record VolumeSnapshot(string Volume, string Name, DateTimeOffset TakenAt, long SizeBytes)

@@ -41,12 +41,12 @@ public sealed class VolumeRequests(IVolumeStore volumes, IVolumeFiles files, Sta
             V1.VolumeAction.List => AnswerAsync(client, await ListAsync(request, ct), ct),
             V1.VolumeAction.Remove => RemoveAsync(volume, ct),
             V1.VolumeAction.Limit => files.LimitAsync(volume, request.SizeLimit, ct),
-            V1.VolumeAction.Take => TakeAsync(volume, request.Snapshot, ct),
+            V1.VolumeAction.Take => TakeAsync(request, ct),
             V1.VolumeAction.RemoveSnapshot => files.RemoveAsync(volume, request.Snapshot, ct),
             V1.VolumeAction.Restore when request.NewVolume.Length > 0 =>
                 files.RestoreAsNewAsync(volume, request.Snapshot, request.NewVolume, ct),
             V1.VolumeAction.Restore => RestoreAsync(request, ct),
-            V1.VolumeAction.Clone => files.CloneAsync(volume, request.NewVolume, Labels.From(request.Labels), ct),
+            V1.VolumeAction.Clone => CloneAsync(request, ct),
             V1.VolumeAction.Save => SendAsync(client, archive => files.SaveAsync(volume, snapshot, archive, ct), ct),
             V1.VolumeAction.Load => ReceiveAsync(client, archive => files.LoadAsync(volume, archive, ct), ct),
             V1.VolumeAction.Find => files.UseAsync(volume, snapshot, tree => tree.Find(request.Path) is { } found
@@ -81,7 +81,7 @@ public sealed class VolumeRequests(IVolumeStore volumes, IVolumeFiles files, Sta
 
     private async Task<NodeVolumes> ListAsync(VolumeRequest request, CancellationToken ct)
     {
-        NodeVolumes answer = new() { Lack = files.Lack ?? "" };
+        NodeVolumes answer = new() { Lack = files.Lack ?? "", TakesGroups = true };
         answer.Volumes.Add((await volumes.ListAsync(request.WithSize, ct)).Where(volume => IsMeant(volume.Name))
             .Select(VolumeServices.ToProto));
         answer.Unprepared.Add(
@@ -113,20 +113,26 @@ public sealed class VolumeRequests(IVolumeStore volumes, IVolumeFiles files, Sta
                 await files.RemoveAsync(volume, snapshot.Name, ct);
     }
 
-    private async Task TakeAsync(string volume, string name, CancellationToken ct)
+    private async Task TakeAsync(VolumeRequest request, CancellationToken ct)
     {
-        await RequireFreeAsync(volume, name, ct);
-        if ((await files.TakeAsync(volume, name, ct)).IsConsistent) return;
-        await files.RemoveAsync(volume, name, ct);
-        throw new RuntimeException(files.DescribeBusy(volume), IsTemporary: false);
+        string[] group = [request.Volume, .. request.Places];
+        await RequireFreeAsync(group, request.Snapshot, ct);
+        IReadOnlyList<VolumeSnapshot> taken = await files.TakeAsync([.. group.Select(volume => new SnapshotKey(volume, request.Snapshot))], ct);
+        if (taken.FirstOrDefault(static one => !one.IsConsistent) is not { } busy) return;
+        foreach (VolumeSnapshot snapshot in taken) await files.RemoveAsync(snapshot.Volume, snapshot.Name, ct);
+        throw new RuntimeException(files.DescribeBusy(busy.Volume), IsTemporary: false);
     }
+
+    private Task CloneAsync(VolumeRequest request, CancellationToken ct) => request.Places.Count == request.NewVolumes.Count
+        ? files.CloneAsync([(request.Volume, request.NewVolume), .. request.Places.Zip(request.NewVolumes)], Labels.From(request.Labels), ct)
+        : throw new RuntimeException("new_volumes: each of the places needs one", IsTemporary: false);
 
     private async Task CommitAsync(VolumeRequest request, CancellationToken ct)
     {
         Labels labels = Labels.From(request.Labels);
         if (VolumeValidator.Validate(labels, null) is { } error)
             throw new RuntimeException($"the backup has invalid labels: {error.Message}", IsTemporary: false);
-        await RequireFreeAsync(request.Volume, request.KeepAs, ct);
+        await RequireFreeAsync([request.Volume], request.KeepAs, ct);
         Model.Volumes.VolumeIdentity identity = Model.Volumes.VolumeIdentity.TryParse(request.Identity, out var known) ? known : default;
         string? keepAs = request.KeepAs.Length > 0 ? request.KeepAs : null;
         await files.CommitAsync(request.Stage, request.Volume, keepAs, new BackupTags(identity, null, labels), ct);
@@ -146,15 +152,15 @@ public sealed class VolumeRequests(IVolumeStore volumes, IVolumeFiles files, Sta
 
     private async Task RestoreAsync(VolumeRequest request, CancellationToken ct)
     {
-        await RequireFreeAsync(request.Volume, request.KeepAs, ct);
+        await RequireFreeAsync([request.Volume], request.KeepAs, ct);
         await files.RestoreAsync(
             request.Volume, request.Snapshot, request.KeepAs.Length > 0 ? request.KeepAs : null, ct);
     }
 
-    private async Task RequireFreeAsync(string volume, string name, CancellationToken ct)
+    private async Task RequireFreeAsync(string[] group, string name, CancellationToken ct)
     {
-        if ((await files.ListAsync(ct)).Any(one => one.Volume == volume && one.Name == name))
-            throw new RuntimeException($"volume {volume} already has a snapshot {name}", IsTemporary: false);
+        if ((await files.ListAsync(ct)).FirstOrDefault(one => one.Name == name && group.Contains(one.Volume)) is { } present)
+            throw new RuntimeException($"volume {present.Volume} already has a snapshot {name}", IsTemporary: false);
     }
 
     private static async Task AnswerAsync(IExecClient client, IMessage answer, CancellationToken ct)

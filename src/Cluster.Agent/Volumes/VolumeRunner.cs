@@ -160,7 +160,7 @@ internal sealed partial class VolumeRunner(
     private Task CallAsync(VolumeId id, VolumeOperation operation, CancellationToken ct) => operation.Action switch
     {
         VolumeAction.Prepare => Runtime.Snapshots.PrepareAsync(operation.Volume, ct),
-        VolumeAction.Take => Runtime.Snapshots.TakeAsync(operation.Volume, operation.Snapshot, ct),
+        VolumeAction.Take => Runtime.Snapshots.TakeAsync([new(operation.Volume, operation.Snapshot)], ct),
         VolumeAction.Fetch => FetchAsync(id, operation, ct),
         VolumeAction.Restore => Runtime.Snapshots.RestoreReplicaAsync(
             operation.Volume, operation.Snapshot, operation.KeepAs, operation.Identity, operation.NextGeneration, ct),

@@ -54,12 +54,7 @@ internal sealed class CloneCopier(ManagerEventLoop control, NodeVolumeCalls node
         try
         {
             StackVolumes found = await FindAsync(await control.ReadForUserAsync(ct), request, caller, ct);
-            await control.WhileLockedAsync(
-                clone,
-                token =>
-                    NodeVolumeCalls.ForEachAsync(found.Volumes, volume => nodes.CopyAsync(volume, clone, token), token),
-                ct
-            );
+            await control.WhileLockedAsync(clone, token => nodes.CopyAsync(found.Volumes, clone, token), ct);
             Result<ClonePlan> started = await control.SubmitAsync(
                 caller.Actor,
                 tx => StackLocks.Check(tx, clone) ?? CloneCommands.Start(tx, clone.Id, request.Content, ids),
@@ -88,10 +83,15 @@ internal sealed class CloneCopier(ManagerEventLoop control, NodeVolumeCalls node
             .Select(static volume =>
                 $"{volume} is outside the pool, so its clone is a full copy: see 'cluster volume snapshot prepare'"
             );
+        IEnumerable<string> apart = found
+            .Volumes.Where(static volume => !volume.Node.TakesGroups)
+            .CountBy(static volume => volume.Node.NodeName)
+            .Where(static node => node.Value > 1)
+            .Select(static node => $"the volumes on {node.Key} are not copied at the same instant until that node is upgraded");
         return new(ClonesService.Describe(plan))
         {
             CopiesVolumes = true,
-            Notes = { anonymous, slow },
+            Notes = { anonymous, slow, apart },
             Volumes = { found.Volumes.Select(static volume => StackSnapshotCodec.ToProto(volume.ToSaved())) },
         };
     }

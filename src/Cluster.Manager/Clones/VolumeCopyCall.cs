@@ -31,6 +31,11 @@ internal sealed class VolumeCopyCall(NodeExec nodes, Observed<StoreSnapshot> com
             throw Replies.Refused(ErrorKind.Invalid, $"new_volume: must be {names.Of(request.Volume)}");
         }
 
+        if (request.Places.Count > 0 || request.NewVolumes.Count > 0)
+        {
+            throw Replies.Refused(ErrorKind.Invalid, "places: must be empty; CreateClone copies several volumes at one instant");
+        }
+
         request.Labels.Clear();
         request.Labels.Add(names.VolumeLabels.Items);
 

@@ -135,43 +135,49 @@ internal sealed class DataRollbacks(ManagerEventLoop control, NodeVolumeCalls no
             return;
         }
 
-        foreach (StackVolume volume in (await LocateAsync(view, stack, ct)).All)
+        IReadOnlyList<StackVolume> volumes = (await LocateAsync(view, stack, ct)).All;
+        if (work == RollbackWork.Save)
         {
-            await ConfirmAsync(locked, ct);
-            await control.WhileLockedAsync(locked, token => WorkAsync(volume, stack, work, token), ct);
+            await WhileConfirmedAsync(token => SaveAsync(volumes, stack, token));
+        }
+        else
+        {
+            string snapshot = work == RollbackWork.Undo ? stack.DataRollback!.KeepAs : stack.DataRollback!.Target.Name;
+            foreach (StackVolume volume in volumes)
+            {
+                await WhileConfirmedAsync(token => nodes.RestoreAsync(volume, snapshot, token));
+            }
         }
 
         (
             await control.SubmitAsync(locked.Lock!.Owner, tx => DataRollbackSteps.Complete(tx, locked, work, ids), ct)
         ).OrThrow();
+
+        async Task WhileConfirmedAsync(Func<CancellationToken, Task> call)
+        {
+            await ConfirmAsync(locked, ct);
+            await control.WhileLockedAsync(locked, call, ct);
+        }
     }
 
-    private async Task WorkAsync(StackVolume volume, StackRecord stack, RollbackWork work, CancellationToken ct)
+    private async Task SaveAsync(IReadOnlyList<StackVolume> volumes, StackRecord stack, CancellationToken ct)
     {
-        DataRollback rollback = stack.DataRollback!;
-        if (work != RollbackWork.Save)
-        {
-            await nodes.RestoreAsync(volume, work == RollbackWork.Undo ? rollback.KeepAs : rollback.Target.Name, ct);
-            return;
-        }
-
         // Until the first volume is replaced, a failure lets the stack start again as it was.
-        if (stack.Lock!.Operation != StackOperation.AbortDataRollback && volume.Find(rollback.Target.Name) is null)
+        DataRollback rollback = stack.DataRollback!;
+        bool aborts = stack.Lock!.Operation == StackOperation.AbortDataRollback;
+        if (!aborts && volumes.FirstOrDefault(volume => volume.Find(rollback.Target.Name) is null) is { } without)
         {
-            throw Replies.Unmet($"snapshot {rollback.Target.Name} of {volume} was removed");
+            throw Replies.Unmet($"snapshot {rollback.Target.Name} of {without} was removed");
         }
 
         // These snapshots will be all that is left of the current data.
-        foreach (
-            string snapshot in new[] { rollback.SetAsideAs, rollback.KeepAs }.Where(static name => name.Length > 0)
-        )
+        foreach (string snapshot in new[] { rollback.SetAsideAs, rollback.KeepAs }.Where(static name => name.Length > 0))
         {
-            if (volume.Find(snapshot) is null)
+            await nodes.TakeAsync(volumes.Where(volume => volume.Find(snapshot) is null), snapshot, ct);
+            foreach (StackVolume volume in volumes)
             {
-                await nodes.TakeAsync(volume, snapshot, ct);
+                await nodes.RequireSoundAsync(volume, snapshot, ct);
             }
-
-            await nodes.RequireSoundAsync(volume, snapshot, ct);
         }
     }
 

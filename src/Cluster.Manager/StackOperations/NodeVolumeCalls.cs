@@ -18,11 +18,11 @@ internal sealed class NodeVolumeCalls(NodeExec nodes, VolumeDataService volumes,
     private const int MaxVolumesAtOnce = 16;
 
     /// <summary>One failure does not cancel the other calls: a node could complete its work after the clean-up.</summary>
-    public static Task ForEachAsync(IEnumerable<StackVolume> all, Func<StackVolume, Task> call, CancellationToken ct) =>
+    public static Task ForEachAsync<T>(IEnumerable<T> all, Func<T, Task> call, CancellationToken ct) =>
         Parallel.ForEachAsync(
             all,
             new ParallelOptions { MaxDegreeOfParallelism = MaxVolumesAtOnce, CancellationToken = ct },
-            async (volume, _) => await call(volume)
+            async (one, _) => await call(one)
         );
 
     /// <summary>Returns an answer for each node, in the order of their names.</summary>
@@ -37,11 +37,17 @@ internal sealed class NodeVolumeCalls(NodeExec nodes, VolumeDataService volumes,
         return answers;
     }
 
-    public Task TakeAsync(StackVolume volume, string snapshot, CancellationToken ct) =>
-        AskAsync(
-            volume,
-            new() { Action = V1.VolumeAction.Take, Snapshot = snapshot },
-            $"the snapshot of {volume} failed",
+    /// <summary>Each node takes the snapshots of its volumes in one pause.</summary>
+    public Task TakeAsync(IEnumerable<StackVolume> all, string snapshot, CancellationToken ct) =>
+        ForEachAsync(
+            GroupsOf(all),
+            group =>
+                AskAsync(
+                    group[0],
+                    new() { Action = V1.VolumeAction.Take, Snapshot = snapshot, Places = { group.Skip(1).Select(static one => one.Name) } },
+                    $"the snapshot of {Describe(group)} failed",
+                    ct
+                ),
             ct
         );
 
@@ -96,26 +102,45 @@ internal sealed class NodeVolumeCalls(NodeExec nodes, VolumeDataService volumes,
     public Task RequireReplaceableAsync(StackVolume volume, CancellationToken ct) =>
         AskAsync(volume, new() { Action = V1.VolumeAction.Close }, $"{volume} cannot be replaced", ct);
 
-    /// <summary>Returns when the managers know the copy. One that a former leader has completed is kept.</summary>
-    public async Task CopyAsync(StackVolume volume, StackRecord clone, CancellationToken ct)
+    /// <summary>Each node copies its volumes in one pause. Returns when the managers know the copies.</summary>
+    public Task CopyAsync(IEnumerable<StackVolume> all, StackRecord clone, CancellationToken ct) =>
+        ForEachAsync(GroupsOf(all), group => CopyGroupAsync(group, clone, ct), ct);
+
+    /// <summary>Returns the volumes of each node. A node of an older version takes one at a time.</summary>
+    private static IEnumerable<StackVolume[]> GroupsOf(IEnumerable<StackVolume> all) =>
+        all.GroupBy(static volume => (volume.Node.NodeId, volume.Node.TakesGroups ? "" : volume.Name)).Select(static group => group.ToArray());
+
+    private static string Describe(StackVolume[] group) =>
+        group is [var only] ? $"{only}" : $"the volumes {string.Join(", ", group.Select(static one => one.Name))} on {group[0].Node.NodeName}";
+
+    /// <summary>The copies that a former leader has made are kept only if they are complete: the rest would be from another instant.</summary>
+    private async Task CopyGroupAsync(StackVolume[] group, StackRecord clone, CancellationToken ct)
     {
         CloneNames names = new(clone);
-        string copy = names.Of(volume.Name);
-        if (!volume.Node.Volumes.Any(one => one.Name == copy && names.IsOwnVolume(one.Name, one.Labels)))
+        StackVolume[] copies = [.. group.Select(volume => volume with { Name = names.Of(volume.Name) })];
+        StackVolume[] present = [.. copies.Where(copy => copy.Listed is { } listed && names.IsOwnVolume(listed.Name, listed.Labels))];
+        if (present.Length < copies.Length)
         {
+            foreach (StackVolume copy in present)
+            {
+                await AskAsync(copy, new() { Action = V1.VolumeAction.Remove }, $"the unfinished {copy} was not removed", ct);
+            }
+
             V1.VolumeRequest request = new()
             {
                 Action = V1.VolumeAction.Clone,
-                NewVolume = copy,
+                NewVolume = copies[0].Name,
+                Places = { group.Skip(1).Select(static one => one.Name) },
+                NewVolumes = { copies.Skip(1).Select(static one => one.Name) },
                 CloneId = clone.Id.ToString(),
                 Labels = { names.VolumeLabels.Items },
             };
-            await AskAsync(volume, request, $"{volume} was not copied", ct);
+            await AskAsync(group[0], request, $"{Describe(group)} {(group.Length > 1 ? "were" : "was")} not copied", ct);
         }
 
-        if (committed.Current.GetNode(NodeId.Parse(volume.Node.NodeId)) is { } node)
+        if (committed.Current.GetNode(NodeId.Parse(group[0].Node.NodeId)) is { } node)
         {
-            await volumes.Reports.WaitForNewAsync(node, copy, ct);
+            await ForEachAsync(copies, copy => volumes.Reports.WaitForNewAsync(node, copy.Name, ct), ct);
         }
     }
 

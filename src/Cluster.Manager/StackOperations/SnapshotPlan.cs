@@ -86,9 +86,9 @@ internal sealed record SnapshotPlan(
 
         foreach (ServiceSpec service in services.Where(WritesSeveralVolumes))
         {
-            if (volumes.Count(volume => volume.Services.Contains(service.Name)) > 1)
+            if (volumes.Count(volume => !volume.Node.TakesGroups && volume.Services.Contains(service.Name)) > 1)
             {
-                yield return $"the volumes of service {service.Name} are not saved at the same instant";
+                yield return $"the volumes of service {service.Name} are not saved at the same instant until their node is upgraded";
             }
         }
     }

@@ -105,8 +105,7 @@ internal sealed class StackDeployments(ManagerEventLoop control, NodeVolumeCalls
             }
         );
 
-        Task SaveAsync(CancellationToken token) =>
-            NodeVolumeCalls.ForEachAsync(plan.Volumes, volume => nodes.TakeAsync(volume, name, token), token);
+        Task SaveAsync(CancellationToken token) => nodes.TakeAsync(plan.Volumes, name, token);
     }
 
     /// <summary>Only returns warnings, because the deployment has happened.</summary>

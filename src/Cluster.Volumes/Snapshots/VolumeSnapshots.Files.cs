@@ -25,24 +25,25 @@ internal sealed partial class VolumeSnapshots
             ct);
 
     /// <summary>
-    /// The snapshot in between builds on no other, so nothing has to be read for checksums. It is in a work directory, so
-    /// not even a crash leaves it with the volume.
+    /// The snapshots in between build on no others, so nothing has to be read for checksums. They are in a work directory, so
+    /// not even a crash leaves them with the volumes.
     /// </summary>
-    public Task CloneAsync(string volume, string newVolume, Labels labels, CancellationToken ct) =>
-        GuardAsync($"clone volume {volume}", async () =>
+    public Task CloneAsync(IReadOnlyList<(string Volume, string NewVolume)> group, Labels labels, CancellationToken ct)
+    {
+        string[] volumes = [.. group.Select(static one => one.Volume)];
+        return GuardAsync($"clone {Describe(volumes)}", async () =>
         {
             using WorkDirectory work = await BlockingWork.RunAsync(pool.Begin);
-            SnapshotStore shelf = new(Path.Combine(work.Path, "snapshot"), time);
-            Manifest manifest = await InTurnAsync(volume, "clone", _ => CaptureAsync(volume, shelf, work, ct), ct);
-            return await InTurnAsync(newVolume, "create", async _ =>
+            SnapshotStore[] shelves = [.. volumes.Select((_, index) => new SnapshotStore(Path.Combine(work.Path, $"{index}"), time))];
+            Manifest[] manifests = await InTurnsAsync(volumes, () => CaptureAsync(volumes, shelves, ct), ct);
+            foreach (((_, string newVolume), Manifest manifest, SnapshotStore shelf) in group.Zip(manifests, shelves))
             {
-                if (store.Has(newVolume)) throw new RuntimeException($"volume {newVolume} already exists on this node", IsTemporary: false);
-                await ReplaceAsync(
-                    newVolume, await RequireUnusedAsync(newVolume, ct), Model.Clones.CloneNames.Relabel(manifest.Labels, labels),
-                    tree => BlockingWork.RunAsync(() => TreeCheckout.Build(manifest, shelf, tree, pool: null, ct)), ct);
-                return true;
-            }, ct);
+                await InTurnAsync(newVolume, "create", _ => CreateCloneAsync(newVolume, manifest, shelf, labels, ct), ct);
+            }
+
+            return true;
         });
+    }
 
     public Task SaveAsync(string volume, string? snapshot, Stream archive, CancellationToken ct) =>
         GuardAsync($"save volume {volume}", async () =>
@@ -129,18 +130,38 @@ internal sealed partial class VolumeSnapshots
         }
     }
 
-    /// <summary>Takes a consistent snapshot without checksums into an empty store.</summary>
-    private async Task<Manifest> CaptureAsync(string volume, SnapshotStore shelf, WorkDirectory work, CancellationToken ct)
+    /// <summary>Takes consistent snapshots without checksums, each into an empty store.</summary>
+    private async Task<Manifest[]> CaptureAsync(string[] volumes, SnapshotStore[] shelves, CancellationToken ct)
     {
-        using TreeCapture capture = new(PathOf(volume), work.Path, shelf, former: null, new Dictionary<ulong, KnownFile>(), pool, time);
-        GroupMember member = new(volume, capture);
-        (DateTimeOffset at, _) = await CaptureAsync([member], LongestPlainPause, ct);
-        member.ThrowIfFailed();
-        if (!member.IsConsistent) throw new RuntimeException(DescribeBusy(volume), IsTemporary: false);
+        List<SnapshotDraft> drafts = [];
+        try
+        {
+            foreach ((string volume, SnapshotStore shelf) in volumes.Zip(shelves))
+            {
+                drafts.Add(new(volume, PathOf(volume), shelf, former: null, new Dictionary<ulong, KnownFile>(), pool, time)
+                {
+                    Labels = store.SettingsOf(volume).Labels,
+                });
+            }
 
-        Manifest manifest = member.ToManifest(at, store.SettingsOf(volume).Labels);
-        await BlockingWork.RunAsync(() => shelf.Commit(Temporary, manifest, work.Path));
-        return manifest;
+            (DateTimeOffset at, _) = await CaptureAsync(drafts, ct);
+            return drafts.Find(static draft => !draft.Member.IsConsistent) is { } busy
+                ? throw new RuntimeException(DescribeBusy(busy.Member.Place), IsTemporary: false)
+                : await BlockingWork.RunAsync(() => drafts.Select(draft => draft.Commit(Temporary, at, addsChecksums: false, ct)).ToArray());
+        }
+        finally
+        {
+            drafts.ForEach(static draft => draft.Dispose());
+        }
+    }
+
+    private async Task<bool> CreateCloneAsync(string volume, Manifest manifest, SnapshotStore shelf, Labels labels, CancellationToken ct)
+    {
+        if (store.Has(volume)) throw new RuntimeException($"volume {volume} already exists on this node", IsTemporary: false);
+        await ReplaceAsync(
+            volume, await RequireUnusedAsync(volume, ct), Model.Clones.CloneNames.Relabel(manifest.Labels, labels),
+            tree => BlockingWork.RunAsync(() => TreeCheckout.Build(manifest, shelf, tree, ct)), ct);
+        return true;
     }
 
     private async Task<bool> WithTreeAsync(
@@ -176,7 +197,7 @@ internal sealed partial class VolumeSnapshots
             state.Shelf.Remove(Temporary);
             try
             {
-                return (await TakeAsync(volume, state, Temporary, ct)).IsConsistent
+                return (await TakeInTurnAsync([new(volume, Temporary)], ct))[0].IsConsistent
                     ? state.Shelf.Hold(Temporary) ?? throw NoSnapshot(volume, Temporary)
                     : throw new RuntimeException(DescribeBusy(volume), IsTemporary: false);
             }

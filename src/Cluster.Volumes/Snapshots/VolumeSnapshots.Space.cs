@@ -96,30 +96,17 @@ internal sealed partial class VolumeSnapshots
         }
     }
 
-    /// <summary>
-    /// Works on a snapshot in the volume's turn. If it belongs to a move or a replica, that also works on a full pool.
-    /// </summary>
-    private Task<T> InTurnForAsync<T>(
-        string? snapshot,
-        string volume,
-        string what,
-        Func<VolumeState, Task<T>> workAsync,
-        CancellationToken ct
-    )
+    /// <summary>Works on a snapshot in the volume's turn.</summary>
+    private Task<T> InTurnForAsync<T>(string? snapshot, string volume, string what, Func<VolumeState, Task<T>> workAsync, CancellationToken ct) =>
+        InTurnAsync(volume, what, state => WithReserveAsync([new(volume, snapshot ?? "")], () => workAsync(state), ct), ct);
+
+    /// <summary>If the snapshots belong to a move or a replica, the work also succeeds on a full pool.</summary>
+    private Task<T> WithReserveAsync<T>(IReadOnlyList<SnapshotKey> snapshots, Func<Task<T>> workAsync, CancellationToken ct)
     {
-        return InTurnAsync(volume, what, WorkAsync, ct);
-
-        Task<T> WorkAsync(VolumeState state)
-        {
-            // The reserve cannot hold the full copy that a volume outside the pool needs.
-            bool isOutside = store.Has(volume) && !IsInPool(volume);
-            if (isOutside || snapshot is null || !VolumeSnapshotNames.IsCopy(snapshot))
-            {
-                return workAsync(state);
-            }
-
-            return _reserve.RunAsync(() => workAsync(state), () => FindWritersAsync(ct), ct);
-        }
+        // The reserve cannot hold the full copy that a volume outside the pool needs.
+        bool isOutside = snapshots.Any(one => store.Has(one.Volume) && !IsInPool(one.Volume));
+        bool areCopies = snapshots.All(static one => VolumeSnapshotNames.IsCopy(one.Name));
+        return areCopies && !isOutside ? _reserve.RunAsync(workAsync, () => FindWritersAsync(ct), ct) : workAsync();
     }
 
     private bool IsInPool(string volume) => !pool.IsMounted || store.IsLinked(volume);

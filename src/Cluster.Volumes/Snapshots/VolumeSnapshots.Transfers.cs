@@ -84,7 +84,7 @@ internal sealed partial class VolumeSnapshots
         int swaps = state.Swaps;
         try
         {
-            await TakeAsync(volume, state, keepAs, ct);
+            await TakeInTurnAsync([new(volume, keepAs)], ct);
             return await changeAsync();
         }
         catch

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using Cluster.Containers.Images;
 using Cluster.Containers.Volumes;
 using Cluster.Model.Volumes;
-using Cluster.Volumes.Checksums;
 using Cluster.Volumes.Pool;
 using Microsoft.Extensions.Logging;
 
@@ -122,8 +121,12 @@ internal sealed partial class VolumeSnapshots(
         }
     }
 
-    public Task<VolumeSnapshot> TakeAsync(string volume, string name, CancellationToken ct) =>
-        InTurnForAsync(name, volume, "take a snapshot of", state => TakeAsync(volume, state, Checked(name), ct), ct);
+    public Task<IReadOnlyList<VolumeSnapshot>> TakeAsync(IReadOnlyList<SnapshotKey> group, CancellationToken ct)
+    {
+        string[] volumes = [.. group.Select(static one => one.Volume)];
+        return GuardAsync($"take a snapshot of {Describe(volumes)}", () =>
+            InTurnsAsync(volumes, () => WithReserveAsync(group, () => TakeInTurnAsync(group, ct), ct), ct));
+    }
 
     public Task PrepareAsync(string volume, CancellationToken ct) => InTurnAsync(volume, "prepare", async state =>
     {
@@ -139,7 +142,7 @@ internal sealed partial class VolumeSnapshots(
         state.Shelf.Remove(Preparing);
         try
         {
-            await TakeAsync(volume, state, Preparing, ct);
+            await TakeInTurnAsync([new(volume, Preparing)], ct);
             return await RestoreAsync(volume, Preparing, volume, uses, static same => same, ct);
         }
         finally
@@ -220,31 +223,68 @@ internal sealed partial class VolumeSnapshots(
             return true;
         }));
 
-    private async Task<VolumeSnapshot> TakeAsync(string volume, VolumeState state, string name, CancellationToken ct)
+    /// <summary>Takes the snapshots that do not exist yet. A failure leaves none of them.</summary>
+    private async Task<IReadOnlyList<VolumeSnapshot>> TakeInTurnAsync(IReadOnlyList<SnapshotKey> group, CancellationToken ct)
     {
-        if (state.Shelf.Find(name) is { } present) return Describe(volume, name, present);
-        string root = PathOf(volume);
-        Labels labels = store.IdentityOf(volume).AddTo(volume, store.SettingsOf(volume).Labels);
-        using WorkDirectory work = await BlockingWork.RunAsync(pool.Begin);
-        using HeldSnapshot? former = await HoldFormerAsync(volume, readsContent: IsTransient(name), ct);
-        using TreeCapture capture = new(root, work.Path, state.Shelf, former?.Manifest, state.Known, pool, time);
-        long since = time.GetTimestamp();
-        GroupMember member = new(volume, capture);
-        (DateTimeOffset at, TimeSpan paused) = await CaptureAsync([member], LongestPlainPause, ct);
-        member.ThrowIfFailed();
-        ManifestHead head = member.ToManifest(at, labels).Head;
-        await BlockingWork.RunAsync(() =>
+        SnapshotKey[] missing = [.. group.Distinct().Where(one => StateOf(one.Volume).Shelf.Find(Checked(one.Name)) is null)];
+        List<SnapshotDraft> drafts = [];
+        List<VolumeSnapshot> taken = [];
+        try
         {
-            CapturedChecksums checksums = new(state.Shelf, former?.Manifest, capture, work.Path);
-            List<TreeEntry> entries = IsTransient(name) ? capture.Entries : checksums.Add(ct);
-            state.Shelf.Commit(name, new Manifest(head, labels, entries), work.Path);
-            return true;
-        });
-        (state.Last, state.Known) = (name, capture.Known);
-        LogLevel level = paused > NoticeablePause ? LogLevel.Information : LogLevel.Debug;
-        LogTaken(logger, level, name, volume, (long)time.GetElapsedTime(since).TotalMilliseconds,
-            (long)paused.TotalMilliseconds);
-        return Describe(volume, name, head);
+            foreach ((string volume, string name) in missing)
+            {
+                drafts.Add(await OpenDraftAsync(volume, name, ct));
+            }
+
+            long since = time.GetTimestamp();
+            (DateTimeOffset at, TimeSpan paused) = await CaptureAsync(drafts, ct);
+            foreach (((string volume, string name), SnapshotDraft draft) in missing.Zip(drafts))
+            {
+                Manifest manifest = await BlockingWork.RunAsync(() => draft.Commit(name, at, addsChecksums: !IsTransient(name), ct));
+                taken.Add(Describe(volume, name, manifest.Head));
+                StateOf(volume).Last = name;
+                StateOf(volume).Known = draft.Member.Capture.Known;
+                LogLevel level = paused > NoticeablePause ? LogLevel.Information : LogLevel.Debug;
+                LogTaken(logger, level, name, volume, (long)time.GetElapsedTime(since).TotalMilliseconds, (long)paused.TotalMilliseconds);
+            }
+        }
+        catch
+        {
+            taken.ForEach(one => Try(() => StateOf(one.Volume).Shelf.Remove(one.Name)));
+            throw;
+        }
+        finally
+        {
+            drafts.ForEach(static draft => draft.Dispose());
+        }
+
+        return [.. group.Select(one => taken.Find(made => made.Volume == one.Volume && made.Name == one.Name) ?? Present(one))];
+
+        VolumeSnapshot Present(SnapshotKey key) =>
+            Describe(key.Volume, key.Name, StateOf(key.Volume).Shelf.Find(key.Name) ?? throw NoSnapshot(key.Volume, key.Name));
+    }
+
+    private async Task<SnapshotDraft> OpenDraftAsync(string volume, string name, CancellationToken ct)
+    {
+        string root = PathOf(volume);
+        VolumeState state = StateOf(volume);
+        Labels labels = store.IdentityOf(volume).AddTo(volume, store.SettingsOf(volume).Labels);
+        HeldSnapshot? former = await HoldFormerAsync(volume, readsContent: IsTransient(name), ct);
+        return await BlockingWork.RunAsync(() => new SnapshotDraft(volume, root, state.Shelf, former, state.Known, pool, time) { Labels = labels });
+    }
+
+    /// <summary>Fails unless each volume could be read.</summary>
+    private async Task<(DateTimeOffset At, TimeSpan Paused)> CaptureAsync(List<SnapshotDraft> drafts, CancellationToken ct)
+    {
+        GroupMember[] members = [.. drafts.Select(static draft => draft.Member)];
+        (DateTimeOffset At, TimeSpan Paused) result = await CaptureAsync(members, LongestPlainPause, ct);
+        if (members.Length > 1 && Array.Find(members, static member => member.Failure is not null) is { Failure: { } failure } failed)
+        {
+            throw new IOException($"volume {failed.Place}: {failure.Message}", failure.HResult);
+        }
+
+        Array.ForEach(members, static member => member.ThrowIfFailed());
+        return result;
     }
 
     /// <summary>Reads trees at one instant, as <see cref="GroupCapture"/> describes. The caller has the turns of the volumes.</summary>
@@ -394,6 +434,8 @@ internal sealed partial class VolumeSnapshots(
     public static string Checked(string name) => VolumeStore.IsName(name) ? name : throw new RuntimeException(
         $"'{name}' is not a valid name: letters, digits, '_', '.' and '-', the first a letter or digit",
         IsTemporary: false);
+
+    private static string Describe(string[] volumes) => $"{(volumes.Length > 1 ? "volumes" : "volume")} {string.Join(", ", volumes)}";
 
     private VolumeSnapshot Describe(string volume, string name, ManifestHead head) => new(volume, name, head.TakenAt, head.SizeBytes)
     {

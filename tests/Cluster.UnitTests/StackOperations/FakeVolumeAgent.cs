@@ -26,6 +26,9 @@ internal sealed class FakeVolumeAgent : IAsyncDisposable
     /// <summary>The volume of each snapshot.</summary>
     public IEnumerable<string> Saved => _snapshots.Keys.Select(static one => one.Volume).Order(StringComparer.Ordinal);
 
+    /// <summary>False plays a node of an older version.</summary>
+    public bool TakesGroups { get; set; }
+
     public ConcurrentQueue<V1.VolumeRequest> Done { get; } = [];
 
     /// <summary>Runs before each request, which it can delay, or fail with a <see cref="RuntimeException"/>.</summary>
@@ -93,7 +96,11 @@ internal sealed class FakeVolumeAgent : IAsyncDisposable
                 await client.WriteAsync(ContainerStream.Stdout, List(request.Volume).ToByteArray(), ct);
                 break;
             case V1.VolumeAction.Take:
-                _snapshots[(request.Volume, request.Snapshot)] = true;
+                foreach (string volume in request.Places.Where(_ => TakesGroups).Append(request.Volume))
+                {
+                    _snapshots[(volume, request.Snapshot)] = true;
+                }
+
                 break;
             case V1.VolumeAction.RemoveSnapshot:
                 _snapshots.TryRemove((request.Volume, request.Snapshot), out _);
@@ -119,6 +126,7 @@ internal sealed class FakeVolumeAgent : IAsyncDisposable
     private V1.NodeVolumes List(string wanted) =>
         new()
         {
+            TakesGroups = TakesGroups,
             Volumes =
             {
                 Owners

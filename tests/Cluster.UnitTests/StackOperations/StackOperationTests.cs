@@ -53,6 +53,21 @@ public sealed class StackOperationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_snapshot_and_a_clone_ask_for_all_volumes_of_a_node_at_once()
+    {
+        Worker.TakesGroups = true;
+
+        await DeployAsync(RequestOf(2));
+        await CloneAsync("staging-copy");
+
+        Assert.Equal(["staging_a", "staging_b"], Worker.Saved);
+        Assert.Single(Worker.Done, static one => one.Action == VolumeAction.Take);
+        VolumeRequest clone = Assert.Single(Worker.Done, static one => one.Action == VolumeAction.Clone);
+        Assert.Equal(["staging_a", "staging_b"], clone.Places.Prepend(clone.Volume));
+        Assert.Equal(["staging-copy_a", "staging-copy_b"], clone.NewVolumes.Prepend(clone.NewVolume));
+    }
+
+    [Fact]
     public async Task A_failed_snapshot_deploys_nothing_frees_the_lock_and_leaves_no_other_snapshot()
     {
         FailSecondVolume(VolumeAction.Take);

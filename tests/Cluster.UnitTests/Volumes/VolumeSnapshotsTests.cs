@@ -136,6 +136,25 @@ public sealed class VolumeSnapshotsTests : IDisposable
     }
 
     [Fact]
+    public async Task Takes_a_group_in_one_pause_or_not_at_all()
+    {
+        _one.Run(": >n");
+        _one.Run(": >n", "wal");
+        _one.StartWriter(Path.Combine(_one.Root, "db", "n"), Path.Combine(_one.Root, "wal", "n"));
+
+        await Assert.ThrowsAsync<RuntimeException>(() => _one.Snapshots.TakeAsync([new("db", "all"), new("gone", "all")], None));
+        Assert.Empty(await _one.Snapshots.ListAsync(None));
+        IReadOnlyList<VolumeSnapshot> taken = await _one.Snapshots.TakeAsync([new("db", "all"), new("wal", "all")], None);
+
+        _one.Running.Clear();
+        await _one.Snapshots.RestoreAsync("db", "all", null, None);
+        await _one.Snapshots.RestoreAsync("wal", "all", null, None);
+        Assert.Equal(taken[0].TakenAt, taken[1].TakenAt);
+        Assert.NotEmpty(_one.Run("cat n"));
+        Assert.Equal(_one.Run("cat n"), _one.Run("cat n", "wal"));
+    }
+
+    [Fact]
     public async Task Thaws_what_a_crash_has_left_frozen()
     {
         string file = Path.Combine(_one.Root, "cgroup.freeze");

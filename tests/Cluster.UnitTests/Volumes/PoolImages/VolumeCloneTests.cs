@@ -24,7 +24,7 @@ public sealed class VolumeCloneTests : IDisposable
         _node.Run("mkdir -m 700 base; seq 100000 >base/rows; ln base/rows hard; ln -s base soft");
         string original = _node.Picture();
 
-        await _node.Snapshots.CloneAsync("db", "copy", Owner, None);
+        await _node.Snapshots.CloneAsync([("db", "copy")], Owner, None);
 
         Assert.Equal(original, _node.Picture("copy"));
         Assert.Equal(Owner, _node.Store.SettingsOf("copy").Labels);
@@ -36,13 +36,26 @@ public sealed class VolumeCloneTests : IDisposable
     }
 
     [Fact]
+    public async Task Copies_several_volumes_at_one_instant()
+    {
+        _node.Run(": >n");
+        _node.Run(": >n", "wal");
+        _node.StartWriter(Path.Combine(_node.Root, "db", "n"), Path.Combine(_node.Root, "wal", "n"));
+
+        await _node.Snapshots.CloneAsync([("db", "db2"), ("wal", "wal2")], Owner, None);
+
+        Assert.NotEmpty(_node.Run("cat n", "db2"));
+        Assert.Equal(_node.Run("cat n", "db2"), _node.Run("cat n", "wal2"));
+    }
+
+    [Fact]
     public async Task Never_replaces_a_volume()
     {
         _node.Run("echo new >rows");
         _node.Run("echo old >rows", "copy");
 
         RuntimeException error = await Assert.ThrowsAsync<RuntimeException>(() =>
-            _node.Snapshots.CloneAsync("db", "copy", Owner, None)
+            _node.Snapshots.CloneAsync([("db", "copy")], Owner, None)
         );
 
         Assert.Equal("volume copy already exists on this node", error.Message);
@@ -57,7 +70,7 @@ public sealed class VolumeCloneTests : IDisposable
         _node.Run($"seq 9000000 | head -c {TableBytes} >table; sync table");
         await _node.Snapshots.TakeAsync("db", "earlier", None);
 
-        await _node.Snapshots.CloneAsync("db", "copy", Owner, None);
+        await _node.Snapshots.CloneAsync([("db", "copy")], Owner, None);
 
         long shared = ExtentsOf("db").Sum(one => ExtentsOf("copy").Sum(other => Overlap(one, other)));
         Assert.InRange(shared, TableBytes - (1 << 20), TableBytes);

@@ -13,11 +13,14 @@ namespace Cluster.Containers.Volumes;
 /// </summary>
 internal sealed class VolumeNotes(string directory)
 {
+    /// <summary>A label of snapshots whose files may be damaged despite their checksums. Volumes never show it.</summary>
+    public const string SuspectLabel = "cluster.volume.suspect";
+
     private const string Prefix = ".about-", Unfinished = ".about", Labels = "labels", Options = "options";
 
     /// <exception cref="RuntimeException">The file is unreadable. Continuing without it would give containers a
     /// different volume.</exception>
-    public VolumeSettings Read(string name) => WithoutIdentity(ReadStored(name));
+    public VolumeSettings Read(string name) => WithoutSnapshotLabels(ReadStored(name));
 
     /// <summary>Returns the identity that an older release has kept as a label when it restored a snapshot, or none.</summary>
     public StoredIdentity ReadIdentity(string name)
@@ -32,8 +35,8 @@ internal sealed class VolumeNotes(string directory)
         }
     }
 
-    private static VolumeSettings WithoutIdentity(VolumeSettings settings) =>
-        settings with { Labels = settings.Labels.Without(StoredIdentity.Label) };
+    private static VolumeSettings WithoutSnapshotLabels(VolumeSettings settings) =>
+        settings with { Labels = settings.Labels.Without(StoredIdentity.Label).Without(SuspectLabel) };
 
     private VolumeSettings ReadStored(string name)
     {
@@ -67,7 +70,7 @@ internal sealed class VolumeNotes(string directory)
     /// </summary>
     public void Write(string name, VolumeSettings settings)
     {
-        settings = WithoutIdentity(settings);
+        settings = WithoutSnapshotLabels(settings);
         if (settings == VolumeSettings.None)
         {
             Remove(name);

@@ -16,6 +16,9 @@ internal sealed record DamagedFile(TreeEntry Entry, string Fault)
 
     private const int ShownFiles = 3;
 
+    /// <summary>A content file that is gone or cut short says nothing about the blocks that it shares with a live file.</summary>
+    public bool MayAffectLiveFile => Fault is not (Missing or WrongSize);
+
     /// <summary>Such as "file /base/1 is missing; file /log has the wrong size".</summary>
     public static string Describe(IReadOnlyCollection<DamagedFile> files)
     {

@@ -17,6 +17,7 @@ namespace Cluster.Volumes.Checksums;
 internal sealed class SnapshotVerifier(SnapshotStore shelf, VolumePool pool, SemaphoreSlim taking, ContentCheck check)
 {
     private const string NextRound = "the next replication round reads the volume again";
+    private const string Suspicion = "the live files may have the same damage, so the replicas first keep their data as a snapshot intact-TIME";
 
     /// <summary>Checks the snapshots that are not for replication or moves. No other node has them.</summary>
     public List<SnapshotVerdict> VerifyUserSnapshots(string only, CancellationToken ct)
@@ -82,8 +83,8 @@ internal sealed class SnapshotVerifier(SnapshotStore shelf, VolumePool pool, Sem
         );
 
     /// <summary>Makes a damaged snapshot usable as it is. Returns null if there is no such snapshot.</summary>
-    public Task<SnapshotVerdict?> AcceptAsync(string name, CancellationToken ct) =>
-        WithNewestAsync(() => name, marks: true, finding => BlockingWork.RunAsync(() => Accept(finding, ct)), ct);
+    public Task<SnapshotVerdict?> AcceptAsync(string name, DateTimeOffset now, CancellationToken ct) =>
+        WithNewestAsync(() => name, marks: true, finding => BlockingWork.RunAsync(() => Accept(finding, now, ct)), ct);
 
     private string? NewestOf(VolumeId volume) =>
         shelf
@@ -184,10 +185,11 @@ internal sealed class SnapshotVerifier(SnapshotStore shelf, VolumePool pool, Sem
         }
 
         string detail = $"{DamagedFile.Describe(remaining)}; {NextRound}";
-        return new SnapshotVerdict(finding.Name, SnapshotCondition.Damaged, detail);
+        bool isSuspect = remaining.Exists(static file => file.MayAffectLiveFile);
+        return new SnapshotVerdict(finding.Name, SnapshotCondition.Damaged, isSuspect ? $"{detail}; {Suspicion}" : detail);
     }
 
-    private SnapshotVerdict Accept(Finding finding, CancellationToken ct)
+    private SnapshotVerdict Accept(Finding finding, DateTimeOffset now, CancellationToken ct)
     {
         using HeldSnapshot? held = shelf.HoldAsBase(finding.Name);
         if (held is null || !finding.IsDamaged)
@@ -196,7 +198,7 @@ internal sealed class SnapshotVerifier(SnapshotStore shelf, VolumePool pool, Sem
         }
 
         using WorkDirectory work = pool.Begin();
-        new LocalRepair(shelf, pool, work.Path).Accept(finding.Name, held.Manifest, finding.Damaged, ct);
+        new LocalRepair(shelf, pool, work.Path).Accept(finding.Name, held.Manifest, finding.Damaged, now, ct);
         return new SnapshotVerdict(finding.Name, SnapshotCondition.Accepted, finding.Detail);
     }
 
@@ -221,7 +223,8 @@ internal sealed class SnapshotVerifier(SnapshotStore shelf, VolumePool pool, Sem
             }
 
             await fetch.RunAsync(ct);
-            return verdict with { Condition = SnapshotCondition.Repaired };
+            string detail = fetch.Kept is { } kept ? $"{verdict.Detail}; its former data is in the snapshot {kept}" : verdict.Detail;
+            return verdict with { Condition = SnapshotCondition.Repaired, Detail = detail };
         }
         catch (Exception e) when (e is RuntimeException or IOException or InvalidDataException)
         {

@@ -39,7 +39,7 @@ internal sealed partial class VolumeSnapshots
         {
             await Task.Run(pool.Attach, ct);
             SnapshotVerifier verifier = VerifierOf(volume, pausePerMiB: TimeSpan.Zero);
-            SnapshotVerdict verdict = await verifier.AcceptAsync(Checked(snapshot), ct)
+            SnapshotVerdict verdict = await verifier.AcceptAsync(Checked(snapshot), time.GetUtcNow(), ct)
                 ?? throw NoSnapshot(volume, snapshot);
             LogIfDamaged(volume, verdict);
             return verdict;
@@ -178,6 +178,9 @@ internal sealed partial class VolumeSnapshots
         SnapshotCondition condition,
         string detail
     );
+
+    [LoggerMessage(LogLevel.Warning, "the primary of volume {Volume} has found damage, so this node keeps its replica as snapshot {Snapshot}")]
+    private static partial void LogKept(ILogger logger, string volume, string snapshot);
 
     [LoggerMessage(
         LogLevel.Warning,

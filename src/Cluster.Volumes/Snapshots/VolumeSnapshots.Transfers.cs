@@ -21,6 +21,7 @@ internal sealed partial class VolumeSnapshots
                 {
                     SnapshotFetch fetch = FetchOf(volume, name, from, progress);
                     await fetch.RunAsync(ct);
+                    if (fetch.Kept is { } kept) LogKept(logger, volume, kept);
                     if (fetch.Repaired.Count > 0)
                         LogDamage(logger, name, volume, SnapshotCondition.Repaired, DamagedFile.Describe(fetch.Repaired));
                 }

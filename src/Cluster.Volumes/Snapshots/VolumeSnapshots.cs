@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Cluster.Containers.Images;
 using Cluster.Containers.Volumes;
 using Cluster.Model.Volumes;
+using Cluster.Volumes.Checksums;
 using Cluster.Volumes.Pool;
 using Microsoft.Extensions.Logging;
 
@@ -270,6 +271,7 @@ internal sealed partial class VolumeSnapshots(
         VolumeState state = StateOf(volume);
         Labels labels = store.IdentityOf(volume).AddTo(volume, store.SettingsOf(volume).Labels);
         HeldSnapshot? former = await HoldFormerAsync(volume, readsContent: IsTransient(name), ct);
+        labels = IntactReplica.Inherit(labels, former?.Manifest, state.Shelf, time.GetUtcNow());
         return await BlockingWork.RunAsync(() => new SnapshotDraft(volume, root, state.Shelf, former, state.Known, pool, time) { Labels = labels });
     }
 

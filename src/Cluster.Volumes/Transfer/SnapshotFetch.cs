@@ -37,6 +37,9 @@ internal sealed class SnapshotFetch(
     /// <summary>The files that were damaged on this node, and have been fetched again.</summary>
     public IReadOnlyList<DamagedFile> Repaired => _repaired;
 
+    /// <summary>The snapshot that keeps this node's former replica, or null. See <see cref="IntactReplica"/>.</summary>
+    public string? Kept { get; private set; }
+
     /// <summary>Replaces this node's snapshot of the same name, if there is one.</summary>
     public async Task RunAsync(CancellationToken ct)
     {
@@ -88,6 +91,7 @@ internal sealed class SnapshotFetch(
             }
 
             await RepairAsync(damaged, work.Path, ct);
+            Kept = await BlockingWork.RunAsync(() => IntactReplica.KeepBefore(name, received.Manifest, shelf, pool));
             await BlockingWork.RunAsync(() => shelf.Commit(name, received.Manifest, work.Path, replaces: true));
             return true;
         }

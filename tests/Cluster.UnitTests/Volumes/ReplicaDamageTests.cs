@@ -178,6 +178,42 @@ public sealed class ReplicaDamageTests : IAsyncLifetime
         await AssertReplicaIsExactAsync();
     }
 
+    [Theory]
+    [InlineData("verify")]
+    [InlineData("accept")]
+    [InlineData("move")]
+    public async Task A_replica_keeps_its_data_before_it_gets_the_damage_of_the_primarys_disk(string cause)
+    {
+        string intact = _primary.Picture();
+
+        // The live file and the snapshot share the bad block.
+        _primary.Inflict(Damage.FlippedByte, Newest, "log");
+        _primary.Run("printf X | dd of=log bs=1 seek=1000000 conv=notrunc status=none");
+        _primary.Snapshots.SetMoving("db", cause == "move");
+        if (cause == "verify")
+        {
+            await _primary.Snapshots.VerifyAsync(new("db") { Id = Id, Repairs = true }, None);
+        }
+        else if (cause == "accept")
+        {
+            await _primary.Snapshots.AcceptDamageAsync("db", Newest, None);
+            await VerifyReplicaAsync(repairs: true);
+        }
+
+        // A slow replica skips the first of these rounds.
+        _round++;
+        await _primary.Snapshots.TakeAsync("db", Newest, None);
+        await ReplicateAsync();
+        await ReplicateAsync();
+
+        VolumeSnapshot kept = Assert.Single(await _replica.Snapshots.ListAsync(None), static one => !VolumeSnapshotNames.IsCopy(one.Name));
+        await _replica.Snapshots.RestoreAsNewAsync("db", kept.Name, "found", None);
+        Assert.Equal(intact, _replica.Picture("found"));
+        await _replica.Snapshots.RestoreAsNewAsync("db", Newest, "current", None);
+        Assert.Equal(_primary.Picture(), _replica.Picture("current"));
+        Assert.Empty(_replica.Store.SettingsOf("current").Labels.Items);
+    }
+
     [Fact]
     public async Task A_replica_of_an_older_primary_makes_its_own_checksums()
     {

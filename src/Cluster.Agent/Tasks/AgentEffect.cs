@@ -43,6 +43,9 @@ public abstract record AgentEffect
     /// </summary>
     public sealed record StartVolumeOperation(VolumeId VolumeId, VolumeOperation Operation) : AgentEffect;
 
+    /// <summary>Takes the snapshots of several volumes at one instant. Each operation has its own end, and cannot be cancelled.</summary>
+    public sealed record StartVolumeRound(ValueList<StartVolumeOperation> Takes) : AgentEffect;
+
     public sealed record CancelVolumeOperation(VolumeId VolumeId) : AgentEffect;
 
     /// <summary>Replaces the tasks that the watchdog knows. Later effects wait until it does.</summary>

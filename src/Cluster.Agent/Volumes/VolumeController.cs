@@ -18,6 +18,7 @@ internal sealed class VolumeController(AgentCoreOptions options, TaskStore tasks
 
     /// <summary>Volumes without an assignment whose last operation has yet to end.</summary>
     private readonly SortedDictionary<VolumeId, VolumeStateMachine> _dropped = [];
+    private List<ReplicationRounds> _rounds = [];
     private GuardedTask[] _guarded = [];
     private VolumeStatus[] _reported = [];
 
@@ -80,6 +81,8 @@ internal sealed class VolumeController(AgentCoreOptions options, TaskStore tasks
                     ? volume : volume = new(assignment);
             if (volume.Assign(assignment)) step.Do(new AgentEffect.CancelVolumeOperation(assignment.Id));
         }
+
+        _rounds = ReplicationRounds.Assign(_volumes.Values);
     }
 
     public void Ended(AgentEvent.VolumeOperationEnded ended, ClusterTime now)
@@ -157,6 +160,7 @@ internal sealed class VolumeController(AgentCoreOptions options, TaskStore tasks
                 step.Do(new AgentEffect.StartVolumeOperation(id, operation));
         }
 
+        foreach (AgentEffect start in _rounds.SelectMany(rounds => rounds.Begin(now))) step.Do(start);
         ExchangePromises(now);
         if (_finalSync?.TryEnd(Primaries, now) is { } results) step.Do(new AgentEffect.FinalSyncEnded(results));
         if (IsEmpty && _guarded.Length == 0) return;

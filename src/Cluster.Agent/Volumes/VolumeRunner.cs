@@ -37,6 +37,7 @@ internal sealed partial class VolumeRunner(
     public Task PerformAsync(AgentEffect effect)
     {
         if (effect is AgentEffect.StartVolumeOperation start) Start(start.VolumeId, start.Operation);
+        if (effect is AgentEffect.StartVolumeRound snapshots) StartRound(snapshots.Takes);
         if (effect is AgentEffect.CancelVolumeOperation cancel) Cancel(cancel.VolumeId);
         if (effect is AgentEffect.Send { Message: Session.AgentMessage.VolumeReport report }) Sending(report.Sequence);
         if (effect is AgentEffect.BeginPromiseRound round) Sending(round.Round);
@@ -45,12 +46,29 @@ internal sealed partial class VolumeRunner(
         return effect is AgentEffect.GuardTasks guard ? GuardAsync(guard.Tasks) : Task.CompletedTask;
     }
 
-    private void Start(VolumeId id, VolumeOperation operation)
+    private void Start(VolumeId id, VolumeOperation operation) => Start(id, operation, ct =>
+    {
+        Admit(operation);
+        return CallAsync(id, operation, ct);
+    });
+
+    private void StartRound(ValueList<AgentEffect.StartVolumeOperation> takes)
+    {
+        Task taking = Task.Run(() =>
+        {
+            foreach (AgentEffect.StartVolumeOperation take in takes) Admit(take.Operation);
+            return Runtime.Snapshots.TakeAsync([.. takes.Select(static take => new SnapshotKey(take.Operation.Volume, take.Operation.Snapshot))],
+                stopping);
+        }, CancellationToken.None);
+        foreach (AgentEffect.StartVolumeOperation take in takes) Start(take.VolumeId, take.Operation, _ => taking);
+    }
+
+    private void Start(VolumeId id, VolumeOperation operation, Func<CancellationToken, Task> call)
     {
         if (_running.Remove(id, out (CancellationTokenSource Ending, Task) ended)) ended.Ending.Dispose();
         CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         CancellationToken ct = ending.Token;
-        _running[id] = (ending, Task.Run(() => RunAsync(id, operation, ct), CancellationToken.None));
+        _running[id] = (ending, Task.Run(() => RunAsync(id, operation, () => call(ct)), CancellationToken.None));
     }
 
     private void Cancel(VolumeId id)
@@ -99,17 +117,12 @@ internal sealed partial class VolumeRunner(
         foreach ((CancellationTokenSource ending, _) in _running.Values) ending.Dispose();
     }
 
-    private async Task RunAsync(VolumeId id, VolumeOperation operation, CancellationToken ct)
+    private async Task RunAsync(VolumeId id, VolumeOperation operation, Func<Task> call)
     {
         string? error = null;
         VolumeListing? listing = null;
         long began = options.TimeProvider.GetTimestamp();
-        await TryAsync(() =>
-        {
-            Runtime.Snapshots.SetMoving(operation.Volume, operation.IsMoving);
-            RequireIdentity(operation);
-            return CallAsync(id, operation, ct);
-        });
+        await TryAsync(call);
         await TryAsync(async () =>
         {
             IReadOnlyList<VolumeSnapshot> all = await Runtime.Snapshots.ListAsync(stopping);
@@ -139,8 +152,10 @@ internal sealed partial class VolumeRunner(
         }
     }
 
-    private void RequireIdentity(VolumeOperation operation)
+    /// <summary>Tells the engine of a move, and refuses to work on another volume of the same name.</summary>
+    private void Admit(VolumeOperation operation)
     {
+        Runtime.Snapshots.SetMoving(operation.Volume, operation.IsMoving);
         if (operation.Identity.IsNone || operation.Action == VolumeAction.Restore) return;
         VolumeIdentity found = Runtime.Snapshots.IdentityOf(operation.Volume);
         if (VolumeProblems.Find(new ExpectedVolume(operation.Volume, operation.Identity), found.IsNone ? null : found) is { } problem)

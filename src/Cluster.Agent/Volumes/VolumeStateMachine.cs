@@ -38,6 +38,21 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
     /// <summary>The operation that runs, or null.</summary>
     public VolumeOperation? Operation { get; private set; }
 
+    /// <summary>Null unless the volume is replicated together with others.</summary>
+    public ReplicationRounds? Rounds { get; set; }
+
+    /// <summary>The snapshot or fetch that is due, and that <see cref="Rounds"/> begins.</summary>
+    public VolumeOperation? HeldBack { get; private set; }
+
+    public bool WasListed => _listing is not null;
+
+    public bool KeepsFailing => _failures >= Attempts;
+
+    /// <summary>The snapshots with which a service could go on, oldest first.</summary>
+    public IEnumerable<VolumeCopy> Usable => _copies.Where(copy => !copy.Stamp.IsDraft
+        && _listing!.Snapshots.Any(one => one is { IsConsistent: true, IsDamaged: false }
+            && one.Name == NameOf(copy.Stamp) && !IsOfOtherVolume(one)));
+
     public (long Done, long Total) Progress { get; set; }
 
     /// <summary>No operation begins before this time.</summary>
@@ -83,9 +98,15 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
 
     private CopyStamp NextStamp => new(Assignment.Epoch, Newest.Epoch == Assignment.Epoch ? Newest.Number + 1 : 1);
 
-    private VolumeCopy? Complete => Array.FindLast(_copies, copy => !copy.Stamp.IsDraft
-        && _listing!.Snapshots.Any(one => one is { IsConsistent: true, IsDamaged: false }
-            && one.Name == NameOf(copy.Stamp) && !IsOfOtherVolume(one)));
+    /// <summary>The snapshot that a failover would restore.</summary>
+    private VolumeCopy? Complete => LastWholeRound ?? Usable.LastOrDefault();
+
+    private VolumeCopy? LastWholeRound => Rounds is null || Assignment.Duty == VolumeDuty.Write ? null : Usable.LastOrDefault(Rounds.IsWhole);
+
+    /// <summary>Whether a snapshot is exact although containers run.</summary>
+    private bool IsSound => _isPrepared && _listing!.CanSnapshot;
+
+    private bool IsSnapshotWanted => _advice is { WantsSnapshot: true } && _advice.Newest == Newest;
 
     /// <summary>Whether the primary has neither the assigned data nor the snapshot into which it has sealed it.</summary>
     private bool IsMissing
@@ -163,19 +184,50 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
         bool lacksLease = Assignment.IsLeased
             && (Lease is not { } lease || now >= lease.SentAt + (LeaseTerms.StopAfter / 2));
         return Assignment.IsClosed || isChanging || isUnready || lacksLease
-            ? (_failures >= Attempts ? _error : "") : null;
+            ? (KeepsFailing ? _error : "") : null;
     }
 
     /// <summary>Returns the operation that begins now, or null.</summary>
     /// <param name="isInUse">Whether a task has a container with the volume.</param>
     public VolumeOperation? Begin(bool isInUse, ClusterTime now)
     {
+        HeldBack = null;
         if (Operation is not null || NotBefore > now) return null;
-        (Operation, Progress, NotBefore, _beganAt) = (Next(isInUse, now), default, default, now);
-        _begunFor = Assignment.Identity;
-        if (Operation is null) _failures = 0;
+        NotBefore = default;
+        Progress = default;
+        if (Next(isInUse, now) is not { } next)
+        {
+            _failures = 0;
+        }
+        else if (Rounds is not null && IsPartOfRound(next))
+        {
+            HeldBack = next;
+        }
+        else
+        {
+            Begin(next, now);
+        }
+
         return Operation;
     }
+
+    public void Begin(VolumeOperation operation, ClusterTime now)
+    {
+        Operation = operation;
+        HeldBack = null;
+        _beganAt = now;
+        _begunFor = Assignment.Identity;
+    }
+
+    /// <summary>Whether the primary could take this volume's snapshot for a round. The others do not wait for one that it cannot.</summary>
+    public bool TakesPartInRound(bool isFinal) => _isListed && !IsMissing && (isFinal ? Assignment.IsLeased : IsSound && !WantsFinalSnapshot);
+
+    /// <summary>Whether a replica has fetched the last round, or none can. The final round waits for the tasks instead.</summary>
+    public bool IsReadyForRound(bool isFinal, ClusterTime now) =>
+        NotBefore <= now && (isFinal ? WantsFinalSnapshot : IsSnapshotWanted || _advice is { AreReplicasDown: true });
+
+    public VolumeOperation NextSnapshot(bool isFinal) =>
+        DoOnOwn(VolumeAction.Take, NextStamp with { IsDraft = !isFinal && !IsSound }) with { IsFinal = isFinal };
 
     /// <param name="error">Null if the operation has succeeded.</param>
     /// <param name="listing">Null if the host could not look.</param>
@@ -209,7 +261,7 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
     }
 
     public VolumeStatus Status() => new(
-        Assignment.Id, _isListed || _failures >= Attempts ? Assignment.Epoch : 0,
+        Assignment.Id, _isListed || KeepsFailing ? Assignment.Epoch : 0,
             Assignment.Duty) // 0 only renews the lease
     {
         IsDone = _isDone,
@@ -229,7 +281,7 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
     {
         if (IsStuck) return Problem;
         if (IsAskedWithDamage && Complete is null) return $"its replica is damaged: see 'cluster volume verify {Assignment.Name}'";
-        return _failures >= Attempts && !(_needsRestart && Assignment.Duty == VolumeDuty.Write) ? _error : "";
+        return KeepsFailing && !(_needsRestart && Assignment.Duty == VolumeDuty.Write) ? _error : "";
     }
 
     private bool Holds(VolumeIdentity expected) =>
@@ -306,14 +358,15 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
     private VolumeOperation? Write(ClusterTime now)
     {
         if (!FinalSnapshot.IsNone) return null;
-        if (WantsFinalSnapshot) return DoOnOwn(VolumeAction.Take, NextStamp) with { IsFinal = true };
-        bool isWanted = _advice is { WantsSnapshot: true } && _advice.Newest == Newest;
-        if (WantsPreparation && !(_hasTriedToPrepare && isWanted && _advice!.IsUrgent)) return DoOnOwn(VolumeAction.Prepare);
+        if (WantsFinalSnapshot) return NextSnapshot(isFinal: true);
+        if (WantsPreparation && !(_hasTriedToPrepare && IsSnapshotWanted && _advice!.IsUrgent)) return DoOnOwn(VolumeAction.Prepare);
         if (Prune() is { } surplus) return surplus;
-        bool isSound = _isPrepared && _listing!.CanSnapshot;
-        if (!isWanted || !(_advice!.IsUrgent || (isSound && now >= _takenAt + Assignment.Every))) return null;
-        return DoOnOwn(VolumeAction.Take, NextStamp with { IsDraft = !isSound });
+        if (!IsSnapshotWanted || !(_advice!.IsUrgent || (IsSound && now >= _takenAt + Assignment.Every))) return null;
+        return NextSnapshot(isFinal: false);
     }
+
+    private bool IsPartOfRound(VolumeOperation next) =>
+        next.Action == VolumeAction.Fetch || (next.Action == VolumeAction.Take && TakesPartInRound(next.IsFinal));
 
     private VolumeOperation? Follow()
     {
@@ -323,8 +376,11 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
         return _advice is { } advice && advice.Newest.IsAfter(Newest) ? Do(VolumeAction.Fetch, advice.Newest) : null;
     }
 
-    private VolumeOperation? Prune() =>
-        ReplicaRetention.FindPrunable(_copies, Complete, _advice?.Needed) is { } old ? Do(VolumeAction.Remove, old.Stamp) : null;
+    private VolumeOperation? Prune()
+    {
+        if (Rounds is { AreAllListed: false }) return null;
+        return ReplicaRetention.FindPrunable(_copies, Complete, _advice?.Needed) is { } old ? Do(VolumeAction.Remove, old.Stamp) : null;
+    }
 
     /// <summary>Lets the operation run once for each answer of the leader.</summary>
     private VolumeOperation Consumed(VolumeOperation operation)

@@ -23,6 +23,7 @@ public static class ManagedVolumeCodec
         Holders = { model.Holders.Select(ToProto) },
         Guarded = model.IsGuarded,
         HasWitnesses = model.HasWitnesses,
+        GroupId = model.Group.ToString(),
         NeedsRestart = model.NeedsRestart,
         Restarted = model.WasRestarted,
         LostAtTicks = model.LostAt.Ticks,
@@ -78,6 +79,7 @@ public static class ManagedVolumeCodec
         Holders = FieldReader.List(proto.Holders, "holders", ToModel),
         IsGuarded = proto.Guarded,
         HasWitnesses = proto.HasWitnesses,
+        Group = FieldReader.OptionalId<VolumeId>(proto.GroupId, "group_id"),
         NeedsRestart = proto.NeedsRestart,
         WasRestarted = proto.Restarted,
         LostAt = FieldReader.Time(proto.LostAtTicks, "lost_at_ticks"),
@@ -119,6 +121,7 @@ public static class ManagedVolumeCodec
         NextGeneration = model.NextGeneration,
         Leased = model.IsLeased,
         Moving = model.IsMoving,
+        GroupId = model.Group.ToString(),
         Images = { model.Images },
     };
 
@@ -134,6 +137,7 @@ public static class ManagedVolumeCodec
             NextGeneration = proto.NextGeneration,
             IsLeased = proto.Leased,
             IsMoving = proto.Moving,
+            Group = FieldReader.OptionalId<VolumeId>(proto.GroupId, "group_id"),
             Images = FieldReader.Texts(proto.Images),
         };
 

@@ -160,9 +160,10 @@ internal sealed class MoveAndFailoverSteps(WorkingTransaction view, NodeSet load
                 : Targets.FindNamesake(move.Target, isRestoring: phase == VolumePhase.Arriving));
     }
 
+    /// <summary>All volumes get the same epoch, by which a failover knows that their snapshots belong together.</summary>
     private VolumeRecord Seal(VolumeRecord volume)
     {
-        VolumeRecord next = volume.Enter(VolumePhase.Sealing, context.Now);
+        VolumeRecord next = volume.Enter(VolumePhase.Sealing, context.Now) with { Epoch = _volumes.Max(static one => one.Epoch) + 1 };
         return next with { SealedEpoch = next.Epoch,
             Move = volume.Move! with { Snapshot = new(new(next.Epoch, 0), context.Now) } };
     }
@@ -255,9 +256,15 @@ internal sealed class MoveAndFailoverSteps(WorkingTransaction view, NodeSet load
         });
     }
 
-    private VolumeHolder? NewestOf(VolumeRecord volume, NodeId preferred) => volume.Holders
-        .Where(holder => IsUp(holder) && holder.Copy?.Stamp.Epoch >= volume.RestoredEpoch)
-        .MaxBy(holder => (holder.Copy!.Stamp, holder.NodeId == preferred));
+    /// <summary>Prefers a round of which all volumes have a replica: a database does not start with a log of another instant.</summary>
+    private VolumeHolder? NewestOf(VolumeRecord volume, NodeId preferred) =>
+        ReplicasOf(volume).MaxBy(holder => (IsWholeRound(volume, holder.Copy!), holder.Copy!.Stamp, holder.NodeId == preferred));
+
+    private bool IsWholeRound(VolumeRecord volume, VolumeCopy copy) => !volume.Group.IsNone
+        && _volumes.All(other => other.Group != volume.Group || ReplicasOf(other).Any(holder => copy.IsSameRound(holder.Copy!)));
+
+    private IEnumerable<VolumeHolder> ReplicasOf(VolumeRecord volume) =>
+        volume.Holders.Where(holder => IsUp(holder) && holder.Copy?.Stamp.Epoch >= volume.RestoredEpoch);
 
     private bool IsUp(VolumeHolder holder) => view.GetNode(holder.NodeId) is { Status.State: not NodeState.Down };
 
@@ -295,14 +302,17 @@ internal sealed class MoveAndFailoverSteps(WorkingTransaction view, NodeSet load
                 Asked = volume.Asked,
                 Policy = volume.Policy,
                 Images = volume.Images,
+                Group = volume.Group,
                 RestoredEpoch = volume.RestoredEpoch,
                 Holders = volume.Without(move.Target).With(former).Holders,
                 IsGuarded = volume.HasCopies, // no task starts there before the node has this assignment
                 Loss = loss ?? volume.Loss,
             };
+            bool isApart = loss is { IsNothingLost: false } && _volumes.Any(other => !copy.IsSameRound(other.Move!.Snapshot!));
+            string caveat = isApart ? "; the replicas of the task's other volumes were not all from the same instant" : "";
             return loss is null
                 ? Tell(next, VolumeEvent.Moved, $"has moved from {from} to {to}")
-                : Tell(next, VolumeEvent.Failover, $"has failed over from {from} to {to}; {VolumeTexts.Of(loss)}");
+                : Tell(next, VolumeEvent.Failover, $"has failed over from {from} to {to}; {VolumeTexts.Of(loss)}{caveat}");
         });
     }
 

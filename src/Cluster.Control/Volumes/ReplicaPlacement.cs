@@ -37,11 +37,15 @@ internal static class ReplicaPlacement
             if (holder.Error.Length == 0 && node.Spec.Availability != NodeAvailability.Drain) sound.Add(holder);
         }
 
+        // A failover needs all volumes of a round from one node, so the volumes of a group keep the same nodes.
+        VolumeRecord[] siblings = group.Records(view);
+        VolumeRecord[] together = Array.FindAll(siblings, other => !other.Group.IsNone && other.Group == volume.Group);
         VolumeHolder[] complete =
         [
-            .. sound.Where(
-                holder => holder.Copy is not null && view.GetNode(holder.NodeId)!.Status.State != NodeState.Down)
-                .OrderByDescending(static holder => holder.Copy!.Stamp).Take(wanted),
+            .. sound.Where(holder => holder.Copy is not null && view.GetNode(holder.NodeId)!.Status.State != NodeState.Down)
+                .Where(holder => !together.Any(other => other.FindHolder(holder.NodeId) is { IsLeaving: false, Copy: null, Error: "" }))
+                .OrderByDescending(holder => together.Count(other => other.FindHolder(holder.NodeId) is { IsLeaving: false, Copy: not null }))
+                .ThenByDescending(static holder => holder.Copy!.Stamp).Take(wanted),
         ];
         if (complete.Length == wanted)
         {
@@ -53,7 +57,6 @@ internal static class ReplicaPlacement
         int missing = Math.Min(wanted - sound.Count, wanted + Spare - up);
         if (missing <= 0 || home.Description.SnapshotLack.Length > 0 || !home.Description.CopiesVolumes) return volume;
         VolumeTargets targets = new(view, load, group);
-        VolumeRecord[] siblings = group.Records(view);
 
         // A replica that fails together with the quorum cannot promise, so its primary would be fenced.
         bool needsEveryManager = view.Nodes.Count(static node => node.Manager is not null) <= 2;

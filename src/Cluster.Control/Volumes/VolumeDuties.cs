@@ -14,6 +14,7 @@ internal static class VolumeDuties
         {
             Every = volume.HasCopies ? volume.Policy.Every : TimeSpan.Zero,
             IsMoving = TakesPartInMove(volume, node),
+            Group = volume.Group,
         };
         string replaced = VolumeSnapshotNames.Dated("replaced", volume.Since.ToUtc());
         if (node == volume.NodeId && !volume.IsDeleted)

@@ -178,6 +178,7 @@ internal sealed class VolumeLoop(ControlLoopCaches caches) : IControlLoop
                 (group.Names.Count * (2 + group.Slots.Count)) + (group.Tasks.Count * TaskReplacement.Rows)))
                 return false;
             foreach (string name in group.Names) ApplyPolicy(transaction, group, name, context);
+            JoinRounds(transaction, group, home, context);
             MoveAndFailoverSteps steps = new(transaction, caches.Load, group, context);
             steps.Take();
             due = ReconcileResult.Earlier(due, steps.Due);
@@ -250,6 +251,19 @@ internal sealed class VolumeLoop(ControlLoopCaches caches) : IControlLoop
             Images = group.Services(transaction).SelectMany(static service => service.Spec.Container.Images()).Distinct()
                 .ToValueList(),
         }, context);
+    }
+
+    /// <summary>Has the replicated volumes of a group replicated in the same rounds, if their primary can do that.</summary>
+    private static void JoinRounds(WorkingTransaction transaction, VolumeGroup group, NodeRecord? home, ReconcileContext context)
+    {
+        if (transaction.Cluster is not { FeatureLevel: >= FeatureLevels.Fourth } || home is not { Status.State: NodeState.Ready }) return;
+        VolumeRecord[] volumes = group.Records(transaction);
+        VolumeRecord[] replicated = Array.FindAll(volumes, static volume => volume.HasCopies);
+        bool takesRounds = replicated.Length > 1 && home.Description.FeatureLevel >= FeatureLevels.Fourth;
+        foreach (VolumeRecord volume in volumes)
+        {
+            Save(transaction, volume with { Group = takesRounds && volume.HasCopies ? replicated[0].Id : default }, context);
+        }
     }
 
     /// <summary>Deletes the records that nothing needs any more. Returns the time at which that may be so.</summary>

@@ -14,6 +14,9 @@ public sealed record VolumeAssignment(VolumeId Id, string Name, long Epoch, Volu
     /// <summary>Whether this node is the source or the target of a move, and so verifies the data while the tasks run.</summary>
     public bool IsMoving { get; init; }
 
+    /// <summary>See <see cref="VolumeRecord.Group"/>.</summary>
+    public VolumeId Group { get; init; }
+
     /// <summary>The node from which snapshots are fetched.</summary>
     public NodeId Source { get; init; }
 
@@ -120,7 +123,14 @@ public readonly record struct CopyStamp(long Epoch, long Number, bool IsDraft = 
 
 /// <summary>A snapshot that a node has completely.</summary>
 /// <param name="TakenAt">By the clock of the node that took it.</param>
-public sealed record VolumeCopy(CopyStamp Stamp, ClusterTime TakenAt);
+public sealed record VolumeCopy(CopyStamp Stamp, ClusterTime TakenAt)
+{
+    /// <summary>
+    /// Whether this and the snapshot of another volume show one instant. Those of a round have the same time. A move seals the
+    /// volumes one by one while no task runs, all with the number 0 in the same epoch.
+    /// </summary>
+    public bool IsSameRound(VolumeCopy other) => Stamp.Number == 0 ? Stamp == other.Stamp : TakenAt == other.TakenAt;
+}
 
 /// <summary>What a node reports to the leader about one <see cref="VolumeAssignment"/>, every second.</summary>
 public sealed record VolumeStatus(VolumeId Id, long Epoch, VolumeDuty Duty)

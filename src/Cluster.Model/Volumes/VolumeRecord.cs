@@ -47,6 +47,12 @@ public sealed record VolumeRecord
     /// <summary>The settings that count: those asked for, or else a mount's, or else the cluster's.</summary>
     public CopyPolicy Policy { get; init; }
 
+    /// <summary>
+    /// The same for the volumes that are replicated in the same rounds, because tasks use them together. None for a volume that
+    /// is alone, or whose primary runs an older version. Stored from <see cref="FeatureLevels.Fourth"/> on.
+    /// </summary>
+    public VolumeId Group { get; init; }
+
     /// <summary>The other nodes that have, get or give up snapshots of the volume, sorted by id.</summary>
     public ValueList<VolumeHolder> Holders { get; init; } = [];
 

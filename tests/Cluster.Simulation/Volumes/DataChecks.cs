@@ -242,21 +242,33 @@ internal sealed class DataChecks
         _lost.Add(new(former.Contents, after.Id, after.Name, after.Loss!, latest, state.Incarnation, wasLive));
     }
 
-    /// <summary>A copy is within reach if its node is up and has had it since the holders were asked.</summary>
+    /// <summary>
+    /// A copy is within reach if its node is up and has had it since the holders were asked. In a group, it counts only
+    /// with the other volumes' copies of the same round.
+    /// </summary>
     private void CheckChoice(StoreSnapshot state, VolumeRecord before, VolumeRecord volume)
     {
-        CopyStamp chosen = volume.Move!.Snapshot!.Stamp;
+        VolumeCopy chosen = volume.Move!.Snapshot!;
         ClusterTime asked = _askedAt.GetValueOrDefault(volume.Id);
+        VolumeRecord[] group = [.. state.VolumesOfNode(volume.NodeId).Where(other => !other.Group.IsNone && other.Group == volume.Group)];
         foreach (VolumeHolder holder in before.Holders)
         {
             if (state.GetNode(holder.NodeId) is not { Status.State: not NodeState.Down } node) continue;
-            foreach ((CopyStamp stamp, StoredSnapshot snapshot) in CopiesOn(holder.NodeId, volume))
+            foreach (VolumeCopy copy in InReach(node.Id, volume).Where(copy => group.All(other => InReach(node.Id, other).Any(copy.IsSameRound))))
             {
                 BreachException.Require(
-                    !stamp.IsAfter(chosen) || snapshot.ArrivedAt >= asked, Breach.OlderCopy,
-                    $"{volume.Name} fails over with {chosen}, and {node.Name} has {stamp}");
+                    !copy.Stamp.IsAfter(chosen.Stamp), Breach.OlderCopy,
+                    $"{volume.Name} fails over with {chosen.Stamp}, and {node.Name} has {copy.Stamp}");
+                BreachException.Require(
+                    group.All(other => chosen.IsSameRound(other.Move!.Snapshot!)), Breach.WritesLost,
+                    $"{volume.Name} and its group fail over to different rounds, although {node.Name} has a whole one");
+                if (group.Length > 1) _world.Counts.Add("volume: a group fails over to one round");
             }
         }
+
+        IEnumerable<VolumeCopy> InReach(NodeId node, VolumeRecord one) => CopiesOn(node, one)
+            .Where(copy => copy.Snapshot.ArrivedAt < asked && one.FindHolder(node) is not null)
+            .Select(static copy => new VolumeCopy(copy.Stamp, copy.Snapshot.TakenAt));
     }
 
     private void Trace(ChangeBatch batch, VolumeClaim? before, VolumeClaim claim, bool isDeleted)

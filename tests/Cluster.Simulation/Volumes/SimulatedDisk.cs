@@ -102,6 +102,15 @@ internal sealed class SimulatedDisk
                 _running.Add(id, operation);
                 _world.Queue.Schedule(DurationOf(operation), () => End(id, operation, isCancelled: false));
                 break;
+            case AgentEffect.StartVolumeRound(var takes):
+                TimeSpan duration = DurationOf(takes[0].Operation);
+                foreach ((VolumeId id, VolumeOperation take) in takes)
+                {
+                    _running.Add(id, take);
+                    _world.Queue.Schedule(duration, () => End(id, take, isCancelled: false));
+                }
+
+                break;
             case AgentEffect.CancelVolumeOperation(var id) when _running.TryGetValue(
                 id, out VolumeOperation? operation):
                 _world.Queue.Schedule(_random.Between(0.001, 0.5), () => End(id, operation, isCancelled: true));

@@ -38,6 +38,12 @@ public interface IVolumeSnapshots
     Task<VolumeSnapshot> FetchAsync(
         string volume, string name, NodeId from, IProgress<(long Done, long Total)> progress, CancellationToken ct);
 
+    /// <summary>Copies the snapshots of users from the node that the volume leaves. One whose name is taken here stays there.</summary>
+    Task CarryAsync(string volume, NodeId from, IProgress<(long Done, long Total)> progress, CancellationToken ct);
+
+    /// <summary>Deletes those snapshots of users of which the volume's primary has an identical copy.</summary>
+    Task RemoveCarriedAsync(string volume, NodeId primary, CancellationToken ct);
+
     /// <summary>
     /// Gives the volume the content of a snapshot, and creates it if necessary. No container may use it. The former
     /// content becomes the snapshot <paramref name="keepAs"/>, or is deleted if that is null. This is a user's restore:

@@ -23,7 +23,7 @@ public sealed record VolumeOperation(VolumeAction Action, string Volume, string 
     /// <summary>See <see cref="IVolumeSnapshots.SetMoving"/>.</summary>
     public bool IsMoving { get; init; }
 
-    /// <summary>Whether the snapshot is taken after the volume's tasks have stopped for a shutdown.</summary>
+    /// <summary>Whether the volume's tasks have stopped: for a shutdown if a snapshot is taken, and otherwise for a move.</summary>
     public bool IsFinal { get; init; }
 
     public ValueList<string> Images { get; init; } = [];
@@ -42,6 +42,12 @@ public enum VolumeAction
 
     /// <summary>Gets the images, so that a task starts at once on this node. A failure is ignored.</summary>
     Pull,
+
+    /// <summary>The target of a move gets the snapshots of users. After a failure they stay where they are, and the move goes on.</summary>
+    Carry,
+
+    /// <summary>Another node deletes the snapshots of users that the primary has. A failure is ignored.</summary>
+    RemoveCarried,
 }
 
 /// <summary>What a node has of one volume.</summary>

@@ -18,6 +18,9 @@ internal sealed partial class VolumeRunner(
     /// <summary>A lease is renewed by the newest report, and a task needs those of the last few seconds.</summary>
     private const int KeptReports = 256;
 
+    private const int CarryRetries = 2;
+
+    private static readonly TimeSpan CarryTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ProgressPeriod = TimeSpan.FromSeconds(1), PullTimeout = TimeSpan.FromMinutes(5);
 
     private readonly Dictionary<VolumeId, (CancellationTokenSource Ending, Task Work)> _running = [];
@@ -176,7 +179,12 @@ internal sealed partial class VolumeRunner(
     {
         VolumeAction.Prepare => Runtime.Snapshots.PrepareAsync(operation.Volume, ct),
         VolumeAction.Take => Runtime.Snapshots.TakeAsync([new(operation.Volume, operation.Snapshot)], ct),
-        VolumeAction.Fetch => FetchAsync(id, operation, ct),
+        VolumeAction.Fetch => WithProgressAsync(
+            id, progress => Runtime.Snapshots.FetchAsync(operation.Volume, operation.Snapshot, operation.Source, progress, ct), ct),
+        VolumeAction.Carry => TryCarryAsync(operation, token => WithProgressAsync(
+            id, progress => Runtime.Snapshots.CarryAsync(operation.Volume, operation.Source, progress, token), token), ct),
+        VolumeAction.RemoveCarried =>
+            TryCarryAsync(operation, token => Runtime.Snapshots.RemoveCarriedAsync(operation.Volume, operation.Source, token), ct),
         VolumeAction.Restore => Runtime.Snapshots.RestoreReplicaAsync(
             operation.Volume, operation.Snapshot, operation.KeepAs, operation.Identity, operation.NextGeneration, ct),
         VolumeAction.Retire => Runtime.Snapshots.RetireAsync(operation.Volume, operation.KeepAs, ct),
@@ -185,11 +193,36 @@ internal sealed partial class VolumeRunner(
         _ => Task.CompletedTask,
     };
 
-    private async Task FetchAsync(VolumeId id, VolumeOperation operation, CancellationToken ct)
+    /// <summary>The snapshots of users never fail a move, and hold up stopped tasks only briefly.</summary>
+    private async Task TryCarryAsync(VolumeOperation operation, Func<CancellationToken, Task> call, CancellationToken ct)
+    {
+        bool isLong = operation is { Action: VolumeAction.Carry, IsFinal: false };
+        using CancellationTokenSource timeout = new(isLong ? Timeout.InfiniteTimeSpan : CarryTimeout, options.TimeProvider);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(ct, timeout.Token);
+        for (int attemptsLeft = operation.IsFinal ? 0 : CarryRetries; ; attemptsLeft--)
+        {
+            try
+            {
+                await call(either.Token);
+                return;
+            }
+            catch (Exception e) when (e is RuntimeException or OperationCanceledException)
+            {
+                if (attemptsLeft == 0 || either.IsCancellationRequested)
+                {
+                    LogFailed(options.Logger, operation.Action, operation.Volume, "of snapshots", e.Message);
+                    return;
+                }
+            }
+
+            await Task.Delay(ProgressPeriod, options.TimeProvider, CancellationToken.None);
+        }
+    }
+
+    private async Task WithProgressAsync(VolumeId id, Func<LastProgress, Task> fetch, CancellationToken ct)
     {
         LastProgress progress = new();
-        Task fetching = Runtime.Snapshots.FetchAsync(operation.Volume, operation.Snapshot, operation.Source, progress,
-            ct);
+        Task fetching = fetch(progress);
         while (await Task.WhenAny(
             fetching, Task.Delay(ProgressPeriod, options.TimeProvider, CancellationToken.None)) != fetching)
         {

@@ -6,7 +6,7 @@ namespace Cluster.Agent.Volumes;
 /// <summary>
 /// The state machine of one volume on this node: chooses the next operation from the duty and from what the node has.
 /// Nothing of it is stored, so a restarted agent looks again and repeats what it cannot see. It deletes only snapshots
-/// that copies and moves have made, and the volume itself only when a user has removed it.
+/// that copies and moves have made or carried away, and the volume itself only when a user has removed it.
 /// </summary>
 internal sealed class VolumeStateMachine(VolumeAssignment assignment)
 {
@@ -28,6 +28,9 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
     private VolumeAdvice? _advice;
     private ValueList<string> _pulled = [];
     private bool _isListed, _isPrepared, _hasTriedToPrepare, _needsRestart, _isDone;
+
+    /// <summary>Whether the snapshots of users were dealt with for this duty, and whether that has made the last round old.</summary>
+    private bool _hasCarried, _isRoundOld;
     private int _failures;
     private string _error = "";
     private ClusterTime _beganAt, _takenAt;
@@ -153,11 +156,13 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
         (_advice, _isDone, _failures, _lastRound, NotBefore, _takenAt) = (null, false, 0, null, default, default);
         if (next.Duty is not (VolumeDuty.Write or VolumeDuty.Hold)) (_isPrepared, _needsRestart) = (false, false);
         _hasTriedToPrepare = _isPrepared;
+        _hasCarried = false;
         FinalSnapshot = default; // in the new epoch, replicas may not fetch it
         _isListed = false; // users may have created or removed the volume since the last look
         return Operation switch
         {
-            { Action: VolumeAction.Fetch } fetch => next.Source != fetch.Source,
+            { Action: VolumeAction.Fetch } fetch => next.Source != fetch.Source || next.Duty == VolumeDuty.Drop,
+            { Action: VolumeAction.Carry or VolumeAction.RemoveCarried } => true,
             { Action: VolumeAction.Pull } => next.Duty != VolumeDuty.Follow,
             _ => false,
         };
@@ -217,6 +222,7 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
         HeldBack = null;
         _beganAt = now;
         _begunFor = Assignment.Identity;
+        _hasCarried |= operation.Action is VolumeAction.Carry or VolumeAction.RemoveCarried;
     }
 
     /// <summary>Whether the primary could take this volume's snapshot for a round. The others do not wait for one that it cannot.</summary>
@@ -250,14 +256,17 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
         if (ended.Action == VolumeAction.Take) _takenAt = _beganAt;
         CopyStamp stamp = CopyStamp.Parse(Assignment.Id, ended.Snapshot);
         if (ended.IsFinal && Assignment.Duty == VolumeDuty.Write && stamp.Epoch == Assignment.Epoch) FinalSnapshot = stamp;
+        if (ended.Action == VolumeAction.Carry) _isRoundOld = now - _beganAt > ShortRound;
         if (ended.Action == VolumeAction.Pull) _pulled = ended.Images;
         if (ended.Action == VolumeAction.Restore && ended.KeepAs == Assignment.KeepAs
             && Assignment.Duty is VolumeDuty.Arrive or VolumeDuty.Return) _isDone = true;
         if (ended.Action != VolumeAction.Fetch || Assignment.Duty != VolumeDuty.Follow
             || Newest.Epoch != Assignment.Epoch) return;
         TimeSpan round = now - _beganAt;
-        _isDone |= _pulled == Assignment.Images && (round <= ShortRound || round >= _lastRound * 0.7);
-        _lastRound = round;
+        bool hasEverything = _pulled == Assignment.Images && (_hasCarried || !Assignment.IsMoving) && !_isRoundOld;
+        _isDone |= hasEverything && (round <= ShortRound || round >= _lastRound * 0.7);
+        _lastRound = _isRoundOld ? null : round;
+        _isRoundOld = false;
     }
 
     public VolumeStatus Status() => new(
@@ -327,6 +336,7 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
         if (duty.Duty == VolumeDuty.Hold || _isDone) return null;
         bool needsRepair = _listing.Snapshots.Any(one => one.IsDamaged && one.Name == NameOf(duty.Snapshot));
         if (duty.Duty == VolumeDuty.Arrive && (!hasSnapshot || needsRepair)) return Do(VolumeAction.Fetch, duty.Snapshot);
+        if (duty.Duty is VolumeDuty.Arrive or VolumeDuty.Drop && Carry() is { } carry) return carry with { IsFinal = duty.IsMoving };
         if (duty.IsClosed && isInUse) return null;
         VolumeOperation? next = duty.Duty switch
         {
@@ -371,9 +381,19 @@ internal sealed class VolumeStateMachine(VolumeAssignment assignment)
     private VolumeOperation? Follow()
     {
         if (Prune() is { } surplus) return surplus;
+        if (Carry() is { } carry) return carry;
         if (_copies.Length > 0 && _pulled != Assignment.Images)
             return Do(VolumeAction.Pull) with { Images = Assignment.Images };
         return _advice is { } advice && advice.Newest.IsAfter(Newest) ? Do(VolumeAction.Fetch, advice.Newest) : null;
+    }
+
+    /// <summary>The snapshots of users follow a volume that moves. They come after its first copy, on which they build.</summary>
+    private VolumeOperation? Carry()
+    {
+        if (_hasCarried || Assignment.Source.IsNone) return null;
+        if (Assignment.IsMoving) return _copies.Length > 0 ? Do(VolumeAction.Carry) : null;
+        bool hasAny = _listing!.Snapshots.Any(static one => VolumeSnapshotNames.FollowsVolume(one.Name));
+        return hasAny && Assignment.Duty != VolumeDuty.Arrive ? Do(VolumeAction.RemoveCarried) : null;
     }
 
     private VolumeOperation? Prune()

@@ -142,7 +142,12 @@ public sealed class DataRollbackCommands(WorkingTransaction transaction, StackRe
 
         StackSnapshot target = found.Value with
         {
-            Volumes = [.. found.Value.Volumes.Where(volume => !SnapshotChecks.IsRetired(transaction, volume))],
+            Volumes =
+            [
+                .. found
+                    .Value.Volumes.Where(volume => !SnapshotChecks.IsRetired(transaction, volume))
+                    .Select(volume => SnapshotChecks.Follow(transaction, volume)),
+            ],
         };
         if (target.Volumes.IsEmpty)
         {

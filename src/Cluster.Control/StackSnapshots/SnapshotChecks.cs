@@ -71,6 +71,10 @@ internal static class SnapshotChecks
             .Select(ClusterError.FailedPrecondition)
             .FirstOrDefault();
 
+    /// <summary>Returns the volume with the node that has it now. A move takes its snapshots along, which that node must confirm.</summary>
+    public static SnapshotVolume Follow(StoreView view, SnapshotVolume volume) =>
+        FindMoved(view, volume) is { } claim && view.GetNode(claim.NodeId) is { } node ? volume with { Node = node.Spec.Name } : volume;
+
     /// <summary>Whether the volume has left the cluster with its node, and no service waits for it, as for a global one.</summary>
     public static bool IsRetired(StoreView view, SnapshotVolume volume) =>
         view.FindNodeByName(volume.Node) is null
@@ -113,18 +117,23 @@ internal static class SnapshotChecks
             return $"volume {volume.Name} is moving or being removed: try again afterwards";
         }
 
-        // Claims change in the same transaction as the primary.
-        VolumeClaim[] claims =
-        [
-            .. view.VolumeClaims.Where(claim => claim.Key.Volume == volume.Name && !claim.NodeId.IsNone),
-        ];
-        bool isClaimedHere = claims.Any(claim => claim.NodeId == node.Id);
-        if (isClaimedHere || claims.FirstOrDefault(claim => claim.Identity.IdText == volume.DataId) is not { } moved)
+        if (FindMoved(view, volume) is not { } moved)
         {
             return null;
         }
 
         return $"volume {volume.Name} is on {Volumes.VolumeClaims.LastNodeOf(view, moved)} now, but its snapshot is on "
             + $"{volume.Node}: first run 'cluster volume move {volume.Name} {volume.Node}'";
+    }
+
+    /// <summary>Returns the claim that shows the data on another node, or null. Claims change in the same transaction as the primary.</summary>
+    private static VolumeClaim? FindMoved(StoreView view, SnapshotVolume volume)
+    {
+        VolumeClaim[] claims =
+        [
+            .. view.VolumeClaims.Where(claim => claim.Key.Volume == volume.Name && !claim.NodeId.IsNone),
+        ];
+        bool isClaimedHere = view.FindNodeByName(volume.Node) is { } node && claims.Any(claim => claim.NodeId == node.Id);
+        return isClaimedHere ? null : claims.FirstOrDefault(claim => claim.Identity.IdText == volume.DataId);
     }
 }

@@ -43,7 +43,7 @@ internal static class VolumeDuties
         if (WitnessRules.AreAsked(volume) || volume.Move is { IsFailover: true } || IsSuspended(volume))
             return duty with { Duty = VolumeDuty.Answer };
         return holder.IsLeaving
-            ? duty with { Duty = VolumeDuty.Drop }
+            ? duty with { Duty = VolumeDuty.Drop, Source = volume.Phase == VolumePhase.Settled ? volume.NodeId : default }
             : duty with { Duty = VolumeDuty.Follow, Source = volume.NodeId, Images = volume.Images };
     }
 

@@ -134,7 +134,7 @@ internal sealed class VolumeTargets
     /// <summary>Says why the volumes must leave their home, or returns null.</summary>
     public static string? FindReason(StoreView view, VolumeGroup group, NodeRecord home)
     {
-        // Snapshots stay on their node. The end of the rollback changes its services, which brings this question back.
+        // A rollback works on the nodes with which it began. Its end changes its services, which brings this question back.
         if (group.Names.Any(name => StackSnapshots.DataRollbackSteps.FindStackOf(view, name) is not null)) return null;
         if (home.Spec.Availability == NodeAvailability.Drain)
         {

@@ -104,6 +104,7 @@ internal sealed class DataRollbacks(ManagerEventLoop control, NodeVolumeCalls no
     {
         RollbackVolumes volumes = await LocateAsync(view, plan.Stack, ct);
         caller.RequireAccess(volumes.All);
+        volumes.RequireSnapshots();
         foreach (StackVolume volume in volumes.All)
         {
             await nodes.RequireReplaceableAsync(volume, ct);
@@ -135,7 +136,7 @@ internal sealed class DataRollbacks(ManagerEventLoop control, NodeVolumeCalls no
             return;
         }
 
-        IReadOnlyList<StackVolume> volumes = (await LocateAsync(view, stack, ct)).All;
+        RollbackVolumes volumes = await LocateAsync(view, stack, ct);
         if (work == RollbackWork.Save)
         {
             await WhileConfirmedAsync(token => SaveAsync(volumes, stack, token));
@@ -143,7 +144,7 @@ internal sealed class DataRollbacks(ManagerEventLoop control, NodeVolumeCalls no
         else
         {
             string snapshot = work == RollbackWork.Undo ? stack.DataRollback!.KeepAs : stack.DataRollback!.Target.Name;
-            foreach (StackVolume volume in volumes)
+            foreach (StackVolume volume in volumes.All)
             {
                 await WhileConfirmedAsync(token => nodes.RestoreAsync(volume, snapshot, token));
             }
@@ -160,21 +161,20 @@ internal sealed class DataRollbacks(ManagerEventLoop control, NodeVolumeCalls no
         }
     }
 
-    private async Task SaveAsync(IReadOnlyList<StackVolume> volumes, StackRecord stack, CancellationToken ct)
+    private async Task SaveAsync(RollbackVolumes volumes, StackRecord stack, CancellationToken ct)
     {
         // Until the first volume is replaced, a failure lets the stack start again as it was.
         DataRollback rollback = stack.DataRollback!;
-        bool aborts = stack.Lock!.Operation == StackOperation.AbortDataRollback;
-        if (!aborts && volumes.FirstOrDefault(volume => volume.Find(rollback.Target.Name) is null) is { } without)
+        if (stack.Lock!.Operation != StackOperation.AbortDataRollback)
         {
-            throw Replies.Unmet($"snapshot {rollback.Target.Name} of {without} was removed");
+            volumes.RequireSnapshots();
         }
 
         // These snapshots will be all that is left of the current data.
         foreach (string snapshot in new[] { rollback.SetAsideAs, rollback.KeepAs }.Where(static name => name.Length > 0))
         {
-            await nodes.TakeAsync(volumes.Where(volume => volume.Find(snapshot) is null), snapshot, ct);
-            foreach (StackVolume volume in volumes)
+            await nodes.TakeAsync(volumes.All.Where(volume => volume.Find(snapshot) is null), snapshot, ct);
+            foreach (StackVolume volume in volumes.All)
             {
                 await nodes.RequireSoundAsync(volume, snapshot, ct);
             }

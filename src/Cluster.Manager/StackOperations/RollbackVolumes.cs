@@ -6,9 +6,14 @@ namespace Cluster.Manager.StackOperations;
 /// <summary>The volumes that a rollback with data replaces.</summary>
 internal sealed class RollbackVolumes
 {
+    private readonly IReadOnlyList<V1.NodeVolumes> _nodes;
+    private readonly string _snapshot;
+
     /// <exception cref="Grpc.Core.RpcException">A volume is unavailable, or is not the one of which the snapshot was taken.</exception>
     public RollbackVolumes(StackVolumes found, StackSnapshot target)
     {
+        _nodes = found.Nodes;
+        _snapshot = target.Name;
         All = [.. target.Volumes.Select(saved => Locate(found, saved))];
         Unchanged = [.. found.Volumes.Where(static volume => !volume.IsReadOnly).Except(All)];
         Skipped = [.. found.Skipped.Where(static one => !one.Mount.ReadOnly)];
@@ -20,6 +25,29 @@ internal sealed class RollbackVolumes
     public IReadOnlyList<StackVolume> Unchanged { get; }
 
     public IReadOnlyList<SkippedMount> Skipped { get; }
+
+    /// <summary>Refuses the rollback unless each volume has the snapshot. A failover takes none along, and a move may have left one.</summary>
+    public void RequireSnapshots()
+    {
+        if (All.FirstOrDefault(volume => volume.Find(_snapshot) is null) is not { } without)
+        {
+            return;
+        }
+
+        // Each node has its own volume of a global service.
+        IEnumerable<V1.NodeVolumes> others = _nodes.Where(node => !All.Any(volume => volume.Name == without.Name && volume.Node == node));
+        if (others.FirstOrDefault(node => (without with { Node = node }).Find(_snapshot) is not null) is { } former)
+        {
+            throw Replies.Unmet(
+                $"volume {without.Name} is on {without.Node.NodeName} now, but its snapshot is on {former.NodeName}: "
+                    + $"first run 'cluster volume move {without.Name} {former.NodeName}'"
+            );
+        }
+
+        string silent = string.Join(", ", others.Where(static node => node.Error.Length > 0).Select(static node => node.NodeName));
+        string otherwise = silent.Length > 0 ? $", or is on a node that does not respond: {silent}" : "";
+        throw Replies.Unmet($"snapshot {_snapshot} of {without} was removed{otherwise}");
+    }
 
     private static StackVolume Locate(StackVolumes found, SnapshotVolume saved)
     {

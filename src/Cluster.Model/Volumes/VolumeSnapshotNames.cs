@@ -23,6 +23,9 @@ public static class VolumeSnapshotNames
     /// <summary>Returns the name of the snapshot that keeps the files which a restore replaces.</summary>
     public static string BeforeRestore(DateTimeOffset time) => Dated("before-restore", time);
 
+    /// <summary>Whether a move takes a snapshot along. The writes that a failover has left behind stay on their node.</summary>
+    public static bool FollowsVolume(string snapshot) => !IsCopy(snapshot) && !snapshot.StartsWith("lost-", StringComparison.Ordinal);
+
     /// <summary>Whether a snapshot belongs to the copies and moves that the managers direct.</summary>
     public static bool IsCopy(string snapshot) => snapshot.StartsWith(CopyStamp.Prefix, StringComparison.Ordinal);
 }

@@ -149,7 +149,7 @@ internal sealed partial class VolumeSnapshots
     /// Such a snapshot is checked out at once and then removed. So its new content needs no checksums, but what it
     /// reuses must be checked.
     /// </summary>
-    private static bool IsTransient(string snapshot) => snapshot is Temporary or Preparing;
+    public static bool IsTransient(string snapshot) => snapshot is Temporary or Preparing;
 
     /// <exception cref="InvalidDataException">The snapshot is damaged.</exception>
     private Task RequireSoundAsync(string volume, string name, HeldSnapshot held, CancellationToken ct) =>

@@ -34,11 +34,52 @@ internal sealed partial class VolumeSnapshots
             }
         });
 
+    public Task CarryAsync(string volume, NodeId from, IProgress<(long Done, long Total)> progress, CancellationToken ct) =>
+        GuardAsync($"copy the snapshots of volume {volume}", async () =>
+        {
+            // One snapshot that is damaged or too large must not hold back the others.
+            RuntimeException? failure = null;
+            foreach ((_, string name) in await CarriedSnapshots.ReadAsync(RequireSource(), from, volume, ct))
+            {
+                try
+                {
+                    await Task.Run(pool.Attach, ct);
+                    if (StateOf(volume).Shelf.Find(name) is null) await FetchAsync(volume, name, from, progress, ct);
+                }
+                catch (RuntimeException e)
+                {
+                    failure ??= new RuntimeException($"snapshot {name} stays on its node: {e.Message}", e.IsTemporary, e);
+                }
+            }
+
+            return failure is null ? true : throw failure;
+        });
+
+    public Task RemoveCarriedAsync(string volume, NodeId primary, CancellationToken ct) =>
+        GuardAsync($"hand over the snapshots of volume {volume}", async () =>
+        {
+            List<(Guid Id, string Name)> arrived = await CarriedSnapshots.ReadAsync(RequireSource(), primary, volume, ct);
+            await BlockingWork.RunAsync(() =>
+            {
+                // A volume of this name is another one, or an older state, and needs its own snapshots.
+                if (store.Has(volume)) return;
+                SnapshotStore shelf = StateOf(volume).Shelf;
+                foreach ((_, string name) in CarriedSnapshots.Of(shelf).Intersect(arrived)) shelf.Remove(name);
+            });
+            return true;
+        });
+
     public Task SendAsync(
         string volume, string snapshot, IReadOnlyList<string> bases, Stream output, CancellationToken ct) =>
         GuardAsync($"send volume {volume}", () => BlockingWork.RunAsync(() =>
         {
             SnapshotStore shelf = StateOf(volume).Shelf;
+            if (snapshot == CarriedSnapshots.Request)
+            {
+                CarriedSnapshots.Write(shelf, output);
+                return true;
+            }
+
             TransferRequest request = TransferRequest.Parse(bases);
             using HeldSnapshot held = shelf.Hold(Checked(snapshot)) ?? throw NoSnapshot(volume, snapshot);
             if (!request.AcceptsChecksums && SizeLimit.Of(held.Manifest.Labels) > 0)
@@ -60,9 +101,11 @@ internal sealed partial class VolumeSnapshots
             return true;
         }));
 
+    private ISnapshotSource RequireSource() => Source ?? throw new RuntimeException("this node is not part of a cluster", IsTemporary: true);
+
     private SnapshotFetch FetchOf(string volume, string name, NodeId from, IProgress<(long Done, long Total)>? progress)
     {
-        ISnapshotSource source = Source ?? throw new RuntimeException("this node is not part of a cluster", IsTemporary: true);
+        ISnapshotSource source = RequireSource();
         return new(StateOf(volume).Shelf, pool, name, (items, output, ct) => source.ReadAsync(from, volume, name, items, output, ct))
         {
             Progress = progress,

@@ -59,6 +59,12 @@ public sealed class DataRollbackTests(TwoMachinesFixture fixture, ITestOutputHel
             await ledger.HasAsync("v1", rows: "1 2 3", migrations: "v1");
             await ledger.ReplicaIsRestoredAsync();
 
+            // The snapshots follow a volume to another node.
+            string former = await ledger.FindPrimaryAsync();
+            await ledger.RunAsync($"volume move ledger_files {lab.Hosts.Single(host => host != former)}");
+            await ledger.Stack.BecomesAsync("the snapshots left behind", "", () =>
+                ledger.RunAsync($"volume snapshot ls -q --node {former} ledger_files")
+            );
             await ledger.RunAsync($"{Rollback} --force --detach");
             await ledger.HasAsync("v2", rows: "1", migrations: "v1 v2");
             (await lab.ClusterWithInputAsync(Manager, "new", ["secret", "update", "ledger-key", "-"], ct)).OrThrow();

@@ -228,7 +228,7 @@ internal sealed class SimulatedDisk
         SortedDictionary<string, StoredSnapshot> snapshots = Contents.SnapshotsOf(volume);
         if (action != VolumeAction.Restore && !IdentityOf(volume).Satisfies(operation.Identity))
             return "the volume is not the assigned one";
-        if (action is VolumeAction.List or VolumeAction.Pull
+        if (action is VolumeAction.List or VolumeAction.Pull or VolumeAction.Carry or VolumeAction.RemoveCarried
             || (action == VolumeAction.Prepare && Contents.Prepared.Contains(volume))) return null;
         if (IsFull && action != VolumeAction.Remove) return "no space left on device";
         if (IsUsed(volume) && action is VolumeAction.Prepare or VolumeAction.Restore or VolumeAction.Retire)

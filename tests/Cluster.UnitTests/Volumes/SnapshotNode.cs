@@ -114,6 +114,12 @@ internal sealed class SnapshotNode : ISnapshotSource, IPlaceUsers, IProgress<(lo
     public async Task ReadAsync(
         NodeId from, string volume, string snapshot, IReadOnlyList<string> bases, Stream output, CancellationToken ct)
     {
+        if (snapshot.Length == 0)
+        {
+            await Snapshots.SendAsync(volume, snapshot, bases, output, ct);
+            return;
+        }
+
         using MemoryStream sent = new(), plain = new();
         if (SendsOldFormat) bases = [.. bases.Where(static item => Guid.TryParse(item, out _))];
         await Snapshots.SendAsync(volume, snapshot, bases, sent, ct);

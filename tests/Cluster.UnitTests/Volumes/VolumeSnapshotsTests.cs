@@ -155,6 +155,32 @@ public sealed class VolumeSnapshotsTests : IDisposable
     }
 
     [Fact]
+    public async Task Snapshots_follow_a_volume_and_only_those_that_have_arrived_are_removed()
+    {
+        foreach (string name in (string[])["first", "lost-1", "taken", "last"])
+        {
+            _one.Run($"echo {name} >file");
+            await _one.Snapshots.TakeAsync("db", name, None);
+        }
+
+        _other.Run("echo other >file");
+        await _other.Snapshots.TakeAsync("db", "taken", None);
+        _other.Snapshots.Source = _one;
+        _one.Snapshots.Source = _other;
+
+        await _other.Snapshots.CarryAsync("db", default, _other, None);
+        await _one.Snapshots.RetireAsync("db", "late", None);
+        await _one.Snapshots.RemoveCarriedAsync("db", default, None);
+
+        Assert.Equal(["lost-1", "taken", "late"], (await _one.Snapshots.ListAsync(None)).Select(static one => one.Name));
+        foreach ((string name, string content) in new[] { ("first", "first"), ("last", "last"), ("taken", "other") })
+        {
+            await _other.Snapshots.RestoreAsync("db", name, null, None);
+            Assert.Equal(content + "\n", _other.Run("cat file"));
+        }
+    }
+
+    [Fact]
     public async Task Thaws_what_a_crash_has_left_frozen()
     {
         string file = Path.Combine(_one.Root, "cgroup.freeze");

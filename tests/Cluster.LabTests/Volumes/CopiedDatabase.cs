@@ -8,6 +8,8 @@ internal sealed class CopiedDatabase(Lab lab)
 {
     public const string Name = "accounts";
 
+    private const string LogVolume = "journal";
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100), CallLimit = TimeSpan.FromSeconds(20);
 
     private readonly Lock _lock = new();
@@ -20,15 +22,20 @@ internal sealed class CopiedDatabase(Lab lab)
     /// <summary>The pause before each write.</summary>
     public TimeSpan WriteInterval { get; init; }
 
+    /// <summary>Whether the write-ahead log is in a second volume.</summary>
+    public bool HasLogVolume { get; init; }
+
+    private string[] Volumes => HasLogVolume ? [Name, LogVolume] : [Name];
+
     private string Manager => lab.Managers.First(manager => manager != Broken);
 
     public async Task CreateAsync(string[] volumeLabels, CancellationToken ct)
     {
         (await lab.RunAsync(["images"], ct)).OrThrow();
-        string mount = string.Join(',', [$"source={Name},target=/var/lib/postgresql/data",
-            .. volumeLabels.Select(static one => $"volume-label={one}")]);
-        await ClusterAsync(ct, "service", "create", "--name", Name, "--env", "POSTGRES_HOST_AUTH_METHOD=trust",
-            "--mount", mount, "postgres:15");
+        string labels = string.Concat(volumeLabels.Select(static one => $",volume-label={one}"));
+        string[] log = HasLogVolume ? ["--env=POSTGRES_INITDB_WALDIR=/wal", $"--mount=source={LogVolume},target=/wal{labels}"] : [];
+        await ClusterAsync(ct, ["service", "create", "--name", Name, "--env", "POSTGRES_HOST_AUTH_METHOD=trust",
+            "--mount", $"source={Name},target=/var/lib/postgresql/data{labels}", .. log, "postgres:15"]);
         await AskAsync("create table if not exists writes (n int primary key)", ct);
     }
 
@@ -36,9 +43,12 @@ internal sealed class CopiedDatabase(Lab lab)
     {
         await ClusterAsync(ct, "service", "rm", "--wait", Name);
         CommandResult volumes = await ClusterAsync(ct, "volume", "ls", "--format", "{{.Name}} {{.Node}}");
-        string home = volumes.Lines.Select(static line => line.Split(' ')).First(static row => row[0] == Name)[1];
-        await ClusterAsync(ct, "volume", "rm", "--node", home, Name);
-        foreach (string host in lab.Hosts) await ClusterAsync(ct, "volume", "rm", "--force", "--node", host, Name);
+        foreach (string volume in Volumes)
+        {
+            string home = volumes.Lines.Select(static line => line.Split(' ')).First(row => row[0] == volume)[1];
+            await ClusterAsync(ct, "volume", "rm", "--node", home, volume);
+            foreach (string host in lab.Hosts) await ClusterAsync(ct, "volume", "rm", "--force", "--node", host, volume);
+        }
     }
 
     public async Task<CommandResult> ClusterAsync(CancellationToken ct, params string[] command) =>

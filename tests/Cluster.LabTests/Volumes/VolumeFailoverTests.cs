@@ -45,7 +45,7 @@ public sealed partial class VolumeFailoverTests(TwoMachinesFixture fixture, ITes
 
             await lab.RebootAsync(Worker, ct);
             await database.ExplainsAsync("keeps its old volume in the snapshot", ct);
-        });
+        }, hasLogVolume: true);
 
     [Fact]
     public Task A_power_cut_loses_only_what_the_replica_lacks_and_keeps_that_in_a_snapshot() =>
@@ -97,13 +97,13 @@ public sealed partial class VolumeFailoverTests(TwoMachinesFixture fixture, ITes
         );
     }
 
-    private Task WithDatabaseOnWorkerAsync(string[] labels, Func<Lab, CopiedDatabase, CancellationToken, Task> test) =>
+    private Task WithDatabaseOnWorkerAsync(string[] labels, Func<Lab, CopiedDatabase, CancellationToken, Task> test, bool hasLogVolume = false) =>
         fixture.RunAsync(
             output,
             async (lab, ct) =>
             {
                 // Each write starts processes, and other labs need the CPUs too.
-                CopiedDatabase database = new(lab) { WriteInterval = TimeSpan.FromSeconds(1) };
+                CopiedDatabase database = new(lab) { WriteInterval = TimeSpan.FromSeconds(1), HasLogVolume = hasLogVolume };
                 await database.ClusterAsync(ct, "node", "update", "--volume-failover-timeout", "15s");
                 await database.ClusterAsync(ct, "node", "update", "--availability", "pause", Manager);
                 await database.CreateAsync(labels, ct);

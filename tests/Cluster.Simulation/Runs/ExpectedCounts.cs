@@ -52,7 +52,7 @@ internal static class ExpectedCounts
         "volume: moved", "volume: move-failed", "volume: Returning", "volume: Preparing", "volume: blocked",
             "volume: failover",
         "volume: lost writes kept", "volume: lease ends", "volume: watchdog kills", "volume: final sync", "volume: failover without loss",
-        "volume: promises outlast the lease",
+        "volume: promises outlast the lease", "volume: a group fails over to one round",
         "volume: superseded", "volume: adopted", "restore: from a backup", "data: restore takes back a move or failover",
         "data: confirmed in place", "data: found elsewhere after a restore", "data: awaited node is removed",
         "data: a disk is lost", "data: a disk is rolled back", "data: rejoins with its volumes under its name",

@@ -173,6 +173,17 @@ public sealed class DataRollbackCommandsTests
     }
 
     [Fact]
+    public void A_rollback_looks_for_the_snapshot_where_the_volume_has_moved()
+    {
+        Release(1);
+        Release(2);
+        NodeId other = _scene.AddNode("other");
+        _scene.Change(tx => tx.Put(tx.VolumeClaims.Single() with { NodeId = other, Identity = Identity }));
+
+        Assert.Equal("other", Assert.Single(Planned().Volumes).Node);
+    }
+
+    [Fact]
     public void Refuses_nodes_that_are_down_and_volumes_of_other_stacks()
     {
         _webMode = ServiceMode.Global;

@@ -197,7 +197,7 @@ public sealed class ReplicaDamageTests : IAsyncLifetime
         else if (cause == "accept")
         {
             await _primary.Snapshots.AcceptDamageAsync("db", Newest, None);
-            await VerifyReplicaAsync(repairs: true);
+            await _replica.Snapshots.VerifyAsync(new("db") { Id = Id, Primary = new NodeId(1), Repairs = true }, None);
         }
 
         // A slow replica skips the first of these rounds.

@@ -76,9 +76,10 @@ public sealed class ReplicationRoundsTests
 
     private static void End(VolumeStateMachine volume, int[] rounds)
     {
+        string name = volume.Assignment.Name;
         VolumeSnapshot[] snapshots =
         [
-            .. rounds.Select(round => new VolumeSnapshot(volume.Assignment.Name, NameOf(volume, round), DateTimeOffset.UnixEpoch.AddSeconds(round), 1)),
+            .. rounds.Select(round => new VolumeSnapshot(name, NameOf(volume, round), DateTimeOffset.UnixEpoch.AddSeconds(round), 1)),
         ];
         volume.End(error: null, new(Exists: volume.Assignment.Duty == VolumeDuty.Write, CanSnapshot: true, snapshots), isInUse: false, Now);
     }

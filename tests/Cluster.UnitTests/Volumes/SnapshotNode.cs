@@ -43,6 +43,9 @@ internal sealed class SnapshotNode : ISnapshotSource, IPlaceUsers, IProgress<(lo
     /// <summary>The freezer files of the containers that run with any volume.</summary>
     public List<string> Running { get; } = [];
 
+    /// <summary>The volumes that no container uses, whatever is <see cref="Running"/>.</summary>
+    public HashSet<string> Unused { get; } = [];
+
     /// <summary>The data bytes of the last fetch.</summary>
     public long Fetched { get; private set; }
 
@@ -130,7 +133,7 @@ internal sealed class SnapshotNode : ISnapshotSource, IPlaceUsers, IProgress<(lo
     }
 
     public Task<IReadOnlyList<IReadOnlyList<string>>> FindAsync(IReadOnlyList<string> places, CancellationToken ct) =>
-        Task.FromResult<IReadOnlyList<IReadOnlyList<string>>>([.. places.Select(_ => Running.ToArray())]);
+        Task.FromResult<IReadOnlyList<IReadOnlyList<string>>>([.. places.Select(place => Unused.Contains(place) ? [] : Running.ToArray())]);
 
     public Task<bool> IsMountedAsync(string path, CancellationToken ct) => Task.FromResult(Running.Count > 0);
 

@@ -40,6 +40,7 @@ public sealed class VolumeCloneTests : IDisposable
     {
         _node.Run(": >n");
         _node.Run(": >n", "wal");
+        _node.Unused.UnionWith(["db2", "wal2"]);
         _node.StartWriter(Path.Combine(_node.Root, "db", "n"), Path.Combine(_node.Root, "wal", "n"));
 
         await _node.Snapshots.CloneAsync([("db", "db2"), ("wal", "wal2")], Owner, None);

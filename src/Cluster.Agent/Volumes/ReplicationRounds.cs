@@ -22,7 +22,10 @@ internal sealed class ReplicationRounds
         List<ReplicationRounds> all =
         [
             .. volumes
-                .Where(static one => one.Assignment is { Group.IsNone: false, Duty: VolumeDuty.Write or VolumeDuty.Follow or VolumeDuty.Answer })
+                .Where(static one =>
+                    one.Assignment
+                        is { Group.IsNone: false, Duty: VolumeDuty.Write or VolumeDuty.Follow or VolumeDuty.Answer }
+                )
                 .GroupBy(static one => (one.Assignment.Group, IsPrimary: one.Assignment.Duty == VolumeDuty.Write))
                 .Where(static group => group.Count() > 1)
                 .Select(static group => new ReplicationRounds([.. group])),
@@ -46,15 +49,24 @@ internal sealed class ReplicationRounds
     /// <summary>Begins the operations that the volumes have held back, if all are ready.</summary>
     public IEnumerable<AgentEffect> Begin(ClusterTime now)
     {
-        if (_members.Select(static member => member.HeldBack).FirstOrDefault(static held => held is not null) is not { } first)
+        if (
+            _members.Select(static member => member.HeldBack).FirstOrDefault(static held => held is not null)
+            is not { } first
+        )
         {
             return [];
         }
 
-        return first.Action == VolumeAction.Take ? Take(_members.Any(static member => member.HeldBack is { IsFinal: true }), now) : Fetch(now);
+        return first.Action == VolumeAction.Take
+            ? Take(_members.Any(static member => member.HeldBack is { IsFinal: true }), now)
+            : Fetch(now);
     }
 
-    private static AgentEffect.StartVolumeOperation Start(VolumeStateMachine member, VolumeOperation operation, ClusterTime now)
+    private static AgentEffect.StartVolumeOperation Start(
+        VolumeStateMachine member,
+        VolumeOperation operation,
+        ClusterTime now
+    )
     {
         member.Begin(operation, now);
         return new(member.Assignment.Id, operation);
@@ -70,7 +82,12 @@ internal sealed class ReplicationRounds
             return [];
         }
 
-        return [new AgentEffect.StartVolumeRound([.. taking.Select(member => Start(member, member.NextSnapshot(isFinal), now))])];
+        return
+        [
+            new AgentEffect.StartVolumeRound([
+                .. taking.Select(member => Start(member, member.NextSnapshot(isFinal), now)),
+            ]),
+        ];
     }
 
     /// <summary>A volume that went ahead could skip the very rounds that a slower one fetches. One that keeps failing holds up none.</summary>
@@ -81,6 +98,11 @@ internal sealed class ReplicationRounds
             return [];
         }
 
-        return [.. _members.Where(static member => member.HeldBack is not null).Select(member => Start(member, member.HeldBack!, now))];
+        return
+        [
+            .. _members
+                .Where(static member => member.HeldBack is not null)
+                .Select(member => Start(member, member.HeldBack!, now)),
+        ];
     }
 }

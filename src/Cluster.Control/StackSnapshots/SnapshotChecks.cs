@@ -73,7 +73,12 @@ internal static class SnapshotChecks
 
     /// <summary>Returns the volume with the node that has it now. A move takes its snapshots along, which that node must confirm.</summary>
     public static SnapshotVolume Follow(StoreView view, SnapshotVolume volume) =>
-        FindMoved(view, volume) is { } claim && view.GetNode(claim.NodeId) is { } node ? volume with { Node = node.Spec.Name } : volume;
+        FindMoved(view, volume) is { } claim && view.GetNode(claim.NodeId) is { } node
+            ? volume with
+            {
+                Node = node.Spec.Name,
+            }
+            : volume;
 
     /// <summary>Whether the volume has left the cluster with its node, and no service waits for it, as for a global one.</summary>
     public static bool IsRetired(StoreView view, SnapshotVolume volume) =>
@@ -133,7 +138,8 @@ internal static class SnapshotChecks
         [
             .. view.VolumeClaims.Where(claim => claim.Key.Volume == volume.Name && !claim.NodeId.IsNone),
         ];
-        bool isClaimedHere = view.FindNodeByName(volume.Node) is { } node && claims.Any(claim => claim.NodeId == node.Id);
+        bool isClaimedHere =
+            view.FindNodeByName(volume.Node) is { } node && claims.Any(claim => claim.NodeId == node.Id);
         return isClaimedHere ? null : claims.FirstOrDefault(claim => claim.Identity.IdText == volume.DataId);
     }
 }

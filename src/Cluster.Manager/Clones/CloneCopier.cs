@@ -87,7 +87,9 @@ internal sealed class CloneCopier(ManagerEventLoop control, NodeVolumeCalls node
             .Volumes.Where(static volume => !volume.Node.TakesGroups)
             .CountBy(static volume => volume.Node.NodeName)
             .Where(static node => node.Value > 1)
-            .Select(static node => $"the volumes on {node.Key} are not copied at the same instant until that node is upgraded");
+            .Select(static node =>
+                $"the volumes on {node.Key} are not copied at the same instant until that node is upgraded"
+            );
         return new(ClonesService.Describe(plan))
         {
             CopiesVolumes = true,

@@ -33,7 +33,10 @@ internal sealed class VolumeCopyCall(NodeExec nodes, Observed<StoreSnapshot> com
 
         if (request.Places.Count > 0 || request.NewVolumes.Count > 0)
         {
-            throw Replies.Refused(ErrorKind.Invalid, "places: must be empty; CreateClone copies several volumes at one instant");
+            throw Replies.Refused(
+                ErrorKind.Invalid,
+                "places: must be empty; CreateClone copies several volumes at one instant"
+            );
         }
 
         request.Labels.Clear();

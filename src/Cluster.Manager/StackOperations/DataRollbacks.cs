@@ -171,7 +171,9 @@ internal sealed class DataRollbacks(ManagerEventLoop control, NodeVolumeCalls no
         }
 
         // These snapshots will be all that is left of the current data.
-        foreach (string snapshot in new[] { rollback.SetAsideAs, rollback.KeepAs }.Where(static name => name.Length > 0))
+        foreach (
+            string snapshot in new[] { rollback.SetAsideAs, rollback.KeepAs }.Where(static name => name.Length > 0)
+        )
         {
             await nodes.TakeAsync(volumes.All.Where(volume => volume.Find(snapshot) is null), snapshot, ct);
             foreach (StackVolume volume in volumes.All)

@@ -44,7 +44,12 @@ internal sealed class NodeVolumeCalls(NodeExec nodes, VolumeDataService volumes,
             group =>
                 AskAsync(
                     group[0],
-                    new() { Action = V1.VolumeAction.Take, Snapshot = snapshot, Places = { group.Skip(1).Select(static one => one.Name) } },
+                    new()
+                    {
+                        Action = V1.VolumeAction.Take,
+                        Snapshot = snapshot,
+                        Places = { group.Skip(1).Select(static one => one.Name) },
+                    },
                     $"the snapshot of {Describe(group)} failed",
                     ct
                 ),
@@ -108,22 +113,33 @@ internal sealed class NodeVolumeCalls(NodeExec nodes, VolumeDataService volumes,
 
     /// <summary>Returns the volumes of each node. A node of an older version takes one at a time.</summary>
     private static IEnumerable<StackVolume[]> GroupsOf(IEnumerable<StackVolume> all) =>
-        all.GroupBy(static volume => (volume.Node.NodeId, volume.Node.TakesGroups ? "" : volume.Name)).Select(static group => group.ToArray());
+        all.GroupBy(static volume => (volume.Node.NodeId, volume.Node.TakesGroups ? "" : volume.Name))
+            .Select(static group => group.ToArray());
 
     private static string Describe(StackVolume[] group) =>
-        group is [var only] ? $"{only}" : $"the volumes {string.Join(", ", group.Select(static one => one.Name))} on {group[0].Node.NodeName}";
+        group is [var only]
+            ? $"{only}"
+            : $"the volumes {string.Join(", ", group.Select(static one => one.Name))} on {group[0].Node.NodeName}";
 
     /// <summary>The copies that a former leader has made are kept only if they are complete: the rest would be from another instant.</summary>
     private async Task CopyGroupAsync(StackVolume[] group, StackRecord clone, CancellationToken ct)
     {
         CloneNames names = new(clone);
         StackVolume[] copies = [.. group.Select(volume => volume with { Name = names.Of(volume.Name) })];
-        StackVolume[] present = [.. copies.Where(copy => copy.Listed is { } listed && names.IsOwnVolume(listed.Name, listed.Labels))];
+        StackVolume[] present =
+        [
+            .. copies.Where(copy => copy.Listed is { } listed && names.IsOwnVolume(listed.Name, listed.Labels)),
+        ];
         if (present.Length < copies.Length)
         {
             foreach (StackVolume copy in present)
             {
-                await AskAsync(copy, new() { Action = V1.VolumeAction.Remove }, $"the unfinished {copy} was not removed", ct);
+                await AskAsync(
+                    copy,
+                    new() { Action = V1.VolumeAction.Remove },
+                    $"the unfinished {copy} was not removed",
+                    ct
+                );
             }
 
             V1.VolumeRequest request = new()
@@ -135,7 +151,12 @@ internal sealed class NodeVolumeCalls(NodeExec nodes, VolumeDataService volumes,
                 CloneId = clone.Id.ToString(),
                 Labels = { names.VolumeLabels.Items },
             };
-            await AskAsync(group[0], request, $"{Describe(group)} {(group.Length > 1 ? "were" : "was")} not copied", ct);
+            await AskAsync(
+                group[0],
+                request,
+                $"{Describe(group)} {(group.Length > 1 ? "were" : "was")} not copied",
+                ct
+            );
         }
 
         if (committed.Current.GetNode(NodeId.Parse(group[0].Node.NodeId)) is { } node)

@@ -35,7 +35,9 @@ internal sealed class RollbackVolumes
         }
 
         // Each node has its own volume of a global service.
-        IEnumerable<V1.NodeVolumes> others = _nodes.Where(node => !All.Any(volume => volume.Name == without.Name && volume.Node == node));
+        IEnumerable<V1.NodeVolumes> others = _nodes.Where(node =>
+            !All.Any(volume => volume.Name == without.Name && volume.Node == node)
+        );
         if (others.FirstOrDefault(node => (without with { Node = node }).Find(_snapshot) is not null) is { } former)
         {
             throw Replies.Unmet(
@@ -44,7 +46,10 @@ internal sealed class RollbackVolumes
             );
         }
 
-        string silent = string.Join(", ", others.Where(static node => node.Error.Length > 0).Select(static node => node.NodeName));
+        string silent = string.Join(
+            ", ",
+            others.Where(static node => node.Error.Length > 0).Select(static node => node.NodeName)
+        );
         string otherwise = silent.Length > 0 ? $", or is on a node that does not respond: {silent}" : "";
         throw Replies.Unmet($"snapshot {_snapshot} of {without} was removed{otherwise}");
     }

@@ -27,24 +27,32 @@ internal static class IntactReplica
             return Suspect(labels, now);
         }
 
-        return former.Labels.Get(VolumeNotes.SuspectLabel) is { } earlier ? labels.With(VolumeNotes.SuspectLabel, earlier) : labels;
+        return former.Labels.Get(VolumeNotes.SuspectLabel) is { } earlier
+            ? labels.With(VolumeNotes.SuspectLabel, earlier)
+            : labels;
     }
 
     /// <summary>Returns the labels for a snapshot whose checksums may cover damage from now on.</summary>
-    public static Labels Suspect(Labels labels, DateTimeOffset now) => labels.With(VolumeNotes.SuspectLabel, $"{now.UtcTicks}");
+    public static Labels Suspect(Labels labels, DateTimeOffset now) =>
+        labels.With(VolumeNotes.SuspectLabel, $"{now.UtcTicks}");
 
     /// <summary>Must run before a fetched snapshot is stored. Blocks on the disk.</summary>
     /// <returns>The name of the snapshot that keeps this node's replica, or null if none is needed.</returns>
     public static string? KeepBefore(string name, Manifest fetched, SnapshotStore shelf, VolumePool pool)
     {
-        string? replica = shelf.List().FindLast(one => one.Head.IsConsistent && AreCopiesOfOneVolume(one.Name, name)).Name;
+        string? replica = shelf
+            .List()
+            .FindLast(one => one.Head.IsConsistent && AreCopiesOfOneVolume(one.Name, name))
+            .Name;
         using HeldSnapshot? held = shelf.TryHold(replica);
         if (held?.Manifest is not { } own)
         {
             return null;
         }
 
-        bool isSuspect = fetched.Labels.Get(VolumeNotes.SuspectLabel) is { } label && label != own.Labels.Get(VolumeNotes.SuspectLabel);
+        bool isSuspect =
+            fetched.Labels.Get(VolumeNotes.SuspectLabel) is { } label
+            && label != own.Labels.Get(VolumeNotes.SuspectLabel);
         bool replacesOtherData = replica == name && own.Head.Id != fetched.Head.Id && shelf.FindDamage(own).Count == 0;
         if (!isSuspect && !replacesOtherData)
         {
@@ -58,5 +66,7 @@ internal static class IntactReplica
     }
 
     private static bool AreCopiesOfOneVolume(string one, string other) =>
-        VolumeSnapshotNames.IsCopy(one) && VolumeSnapshotNames.IsCopy(other) && one.Split('-')[1] == other.Split('-')[1];
+        VolumeSnapshotNames.IsCopy(one)
+        && VolumeSnapshotNames.IsCopy(other)
+        && one.Split('-')[1] == other.Split('-')[1];
 }

@@ -32,7 +32,13 @@ internal sealed class LocalRepair(SnapshotStore shelf, VolumePool pool, string w
     /// Declares the damaged bytes to be the snapshot's content; what is missing becomes zeros. The snapshot and those
     /// files get new ids, because an id means the same bytes on every node.
     /// </summary>
-    public void Accept(string name, Manifest manifest, IEnumerable<DamagedFile> damaged, DateTimeOffset now, CancellationToken ct)
+    public void Accept(
+        string name,
+        Manifest manifest,
+        IEnumerable<DamagedFile> damaged,
+        DateTimeOffset now,
+        CancellationToken ct
+    )
     {
         Dictionary<Guid, TreeEntry> accepted = [];
         foreach (DamagedFile file in damaged)
@@ -54,7 +60,12 @@ internal sealed class LocalRepair(SnapshotStore shelf, VolumePool pool, string w
         }
 
         ManifestHead head = manifest.Head with { Id = Manifest.NewId() };
-        shelf.Commit(name, new Manifest(head, IntactReplica.Suspect(manifest.Labels, now), entries), work, replaces: true);
+        shelf.Commit(
+            name,
+            new Manifest(head, IntactReplica.Suspect(manifest.Labels, now), entries),
+            work,
+            replaces: true
+        );
     }
 
     private bool TryCopy(SafeFileHandle root, TreeEntry file, CancellationToken ct)

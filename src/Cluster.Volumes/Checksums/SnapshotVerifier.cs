@@ -17,7 +17,8 @@ namespace Cluster.Volumes.Checksums;
 internal sealed class SnapshotVerifier(SnapshotStore shelf, VolumePool pool, SemaphoreSlim taking, ContentCheck check)
 {
     private const string NextRound = "the next replication round reads the volume again";
-    private const string Suspicion = "the live files may have the same damage, so the replicas first keep their data as a snapshot intact-TIME";
+    private const string Suspicion =
+        "the live files may have the same damage, so the replicas first keep their data as a snapshot intact-TIME";
 
     /// <summary>Checks the snapshots that are not for replication or moves. No other node has them.</summary>
     public List<SnapshotVerdict> VerifyUserSnapshots(string only, CancellationToken ct)
@@ -186,7 +187,11 @@ internal sealed class SnapshotVerifier(SnapshotStore shelf, VolumePool pool, Sem
 
         string detail = $"{DamagedFile.Describe(remaining)}; {NextRound}";
         bool isSuspect = remaining.Exists(static file => file.MayAffectLiveFile);
-        return new SnapshotVerdict(finding.Name, SnapshotCondition.Damaged, isSuspect ? $"{detail}; {Suspicion}" : detail);
+        return new SnapshotVerdict(
+            finding.Name,
+            SnapshotCondition.Damaged,
+            isSuspect ? $"{detail}; {Suspicion}" : detail
+        );
     }
 
     private SnapshotVerdict Accept(Finding finding, DateTimeOffset now, CancellationToken ct)
@@ -223,7 +228,9 @@ internal sealed class SnapshotVerifier(SnapshotStore shelf, VolumePool pool, Sem
             }
 
             await fetch.RunAsync(ct);
-            string detail = fetch.Kept is { } kept ? $"{verdict.Detail}; its former data is in the snapshot {kept}" : verdict.Detail;
+            string detail = fetch.Kept is { } kept
+                ? $"{verdict.Detail}; its former data is in the snapshot {kept}"
+                : verdict.Detail;
             return verdict with { Condition = SnapshotCondition.Repaired, Detail = detail };
         }
         catch (Exception e) when (e is RuntimeException or IOException or InvalidDataException)

@@ -7,7 +7,13 @@ namespace Cluster.Volumes.Places;
 
 /// <summary>Shows, measures and restores the volumes and host paths of this node, for backups.</summary>
 internal sealed class DataPlaces(
-    VolumeSnapshots snapshots, VolumeStore store, VolumePool pool, RestoreStages stages, IPlaceUsers users, TimeProvider time) : IDataPlaces
+    VolumeSnapshots snapshots,
+    VolumeStore store,
+    VolumePool pool,
+    RestoreStages stages,
+    IPlaceUsers users,
+    TimeProvider time
+) : IDataPlaces
 {
     public static string Describe(string place) => Path.IsPathRooted(place) ? place : $"volume {place}";
 
@@ -27,13 +33,18 @@ internal sealed class DataPlaces(
             }
         });
 
-    public async Task<IReadOnlyDictionary<string, long>> MeasureAsync(IReadOnlyList<string> places, CancellationToken ct)
+    public async Task<IReadOnlyDictionary<string, long>> MeasureAsync(
+        IReadOnlyList<string> places,
+        CancellationToken ct
+    )
     {
         PlaceFinder finder = new(store);
         Dictionary<string, long> sizes = new(StringComparer.Ordinal);
         foreach (string name in places)
         {
-            long? bytes = await VolumeSnapshots.GuardAsync($"measure {Describe(name)}", () => BlockingWork.RunAsync(() => Measure(name)));
+            long? bytes = await VolumeSnapshots.GuardAsync($"measure {Describe(name)}", () =>
+                BlockingWork.RunAsync(() => Measure(name))
+            );
             if (bytes is not null)
             {
                 sizes[name] = bytes.Value;
@@ -58,12 +69,16 @@ internal sealed class DataPlaces(
     public Task<string?> DeliverAsync(string stage, string path, bool isFile, string keepAs, CancellationToken ct) =>
         VolumeSnapshots.GuardAsync($"restore {path}", async () =>
         {
-            PathDelivery delivery = await BlockingWork.RunAsync(() => new PathDelivery(path, keepAs, Path.GetDirectoryName(pool.Root)!));
+            PathDelivery delivery = await BlockingWork.RunAsync(() =>
+                new PathDelivery(path, keepAs, Path.GetDirectoryName(pool.Root)!)
+            );
             await RequireUnmountedAsync(delivery.Target, ct);
             string spare = stages.Take(stage);
             try
             {
-                await BlockingWork.RunAsync(() => delivery.Receive(isFile ? Path.Combine(spare, PlaceView.FileName) : spare, isFile, ct));
+                await BlockingWork.RunAsync(() =>
+                    delivery.Receive(isFile ? Path.Combine(spare, PlaceView.FileName) : spare, isFile, ct)
+                );
                 await RequireUnmountedAsync(delivery.Target, ct);
                 ct.ThrowIfCancellationRequested();
                 return await BlockingWork.RunAsync(delivery.Commit);

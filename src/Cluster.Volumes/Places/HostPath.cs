@@ -25,7 +25,8 @@ internal sealed record HostPath(string Path, InodeStatus Status)
     }
 
     /// <summary>Whether the inner path is the outer one, or below it.</summary>
-    public static bool Contains(string outer, string inner) => (inner + "/").StartsWith(outer.TrimEnd('/') + "/", StringComparison.Ordinal);
+    public static bool Contains(string outer, string inner) =>
+        (inner + "/").StartsWith(outer.TrimEnd('/') + "/", StringComparison.Ordinal);
 
     public static bool Overlap(string one, string other) => Contains(one, other) || Contains(other, one);
 
@@ -36,7 +37,8 @@ internal sealed record HostPath(string Path, InodeStatus Status)
     public List<string> FindMounts()
     {
         const int mountPointField = 4;
-        IEnumerable<string> points = File.ReadLines("/proc/self/mountinfo").Select(static line => Unescape(line.Split(' ')[mountPointField]));
+        IEnumerable<string> points = File.ReadLines("/proc/self/mountinfo")
+            .Select(static line => Unescape(line.Split(' ')[mountPointField]));
         return [.. points.Where(point => Contains(Path, point))];
     }
 
@@ -44,6 +46,9 @@ internal sealed record HostPath(string Path, InodeStatus Status)
         other is not null && other.Status.FileSystem == Status.FileSystem && other.Status.Number == Status.Number;
 
     private static string Unescape(string field) =>
-        field.Replace(@"\040", " ", StringComparison.Ordinal).Replace(@"\011", "\t", StringComparison.Ordinal)
-            .Replace(@"\012", "\n", StringComparison.Ordinal).Replace(@"\134", @"\", StringComparison.Ordinal);
+        field
+            .Replace(@"\040", " ", StringComparison.Ordinal)
+            .Replace(@"\011", "\t", StringComparison.Ordinal)
+            .Replace(@"\012", "\n", StringComparison.Ordinal)
+            .Replace(@"\134", @"\", StringComparison.Ordinal);
 }

@@ -74,7 +74,10 @@ internal sealed class MountedDirectory(string path)
 
         foreach (string name in names)
         {
-            Directory.CreateDirectory(Outgoing, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+            Directory.CreateDirectory(
+                Outgoing,
+                UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute
+            );
             Move(path, name, Outgoing);
         }
 

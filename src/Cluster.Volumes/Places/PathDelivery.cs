@@ -34,7 +34,9 @@ internal sealed class PathDelivery
 
         if (!VolumeStore.IsName(keepAs.TrimStart('.', '-', '_')))
         {
-            throw new InvalidDataException($"'{keepAs}' is not a suffix for its current files: use letters, digits, '_', '.' and '-'");
+            throw new InvalidDataException(
+                $"'{keepAs}' is not a suffix for its current files: use letters, digits, '_', '.' and '-'"
+            );
         }
 
         _suffix = char.IsAsciiLetterOrDigit(keepAs[0]) ? "." + keepAs : keepAs;
@@ -89,7 +91,9 @@ internal sealed class PathDelivery
 
         if (_isMountPoint && files.IsDirectory != Directory.Exists(Target))
         {
-            throw new InvalidDataException($"it is a mount point, and the backup has a {(isFile ? "file" : "directory")}: unmount it first");
+            throw new InvalidDataException(
+                $"it is a mount point, and the backup has a {(isFile ? "file" : "directory")}: unmount it first"
+            );
         }
 
         Directory.CreateDirectory(Parent);
@@ -146,7 +150,9 @@ internal sealed class PathDelivery
             return direct;
         }
 
-        return linksLeft > 0 ? Resolve(Path.Combine(parent, target), linksLeft - 1) : throw new InvalidDataException("its links form a loop");
+        return linksLeft > 0
+            ? Resolve(Path.Combine(parent, target), linksLeft - 1)
+            : throw new InvalidDataException("its links form a loop");
     }
 
     private void RequireRoom(long bytes)
@@ -155,7 +161,8 @@ internal sealed class PathDelivery
         if (free < bytes + MinFreeBytes)
         {
             throw new IOException(
-                $"its disk is too full: {(bytes + MinFreeBytes) >> 20} MiB are needed beside the current files, and {free >> 20} MiB are free");
+                $"its disk is too full: {(bytes + MinFreeBytes) >> 20} MiB are needed beside the current files, and {free >> 20} MiB are free"
+            );
         }
     }
 

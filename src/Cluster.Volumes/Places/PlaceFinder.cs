@@ -40,7 +40,9 @@ internal sealed class PlaceFinder(VolumeStore store)
         VolumeSettings settings = store.SettingsOf(name);
         if (settings.Storage is not null)
         {
-            throw new NoFilesException("it mounts a network share or another directory, so this node does not store its files");
+            throw new NoFilesException(
+                "it mounts a network share or another directory, so this node does not store its files"
+            );
         }
 
         return new DataPlace(name, root) { Identity = store.IdentityOf(name).Identity, Labels = settings.Labels };
@@ -48,7 +50,10 @@ internal sealed class PlaceFinder(VolumeStore store)
 
     private DataPlace? FindAnonymous(string name)
     {
-        _anonymous ??= store.OfTasks().Select(static volume => volume.Name).ToDictionary(AnonymousVolume.NameOf, StringComparer.Ordinal);
+        _anonymous ??= store
+            .OfTasks()
+            .Select(static volume => volume.Name)
+            .ToDictionary(AnonymousVolume.NameOf, StringComparer.Ordinal);
         return _anonymous.TryGetValue(name, out string? directory) && HostPath.Find(store.PathOf(directory)) is { } root
             ? new DataPlace(directory, root) { Labels = AnonymousVolume.Labels }
             : null;

@@ -56,7 +56,11 @@ internal sealed class TreeSize
                 continue;
             }
 
-            using SafeFileHandle? child = Interop.OpenEntry(directory, name, Interop.OpenReadOnly | Interop.OpenDirectory);
+            using SafeFileHandle? child = Interop.OpenEntry(
+                directory,
+                name,
+                Interop.OpenReadOnly | Interop.OpenDirectory
+            );
             if (child is not null)
             {
                 AddEntries(child, mount, depth + 1, ct);
@@ -74,6 +78,9 @@ internal sealed class TreeSize
 
         // A small file may be stored in its inode, without a block.
         Bytes += status.Size;
-        UsedBytes += status.Size < VolumeSnapshots.MinSparseBytes ? status.Size : Math.Min(status.Size, status.Blocks * BlockBytes);
+        UsedBytes +=
+            status.Size < VolumeSnapshots.MinSparseBytes
+                ? status.Size
+                : Math.Min(status.Size, status.Blocks * BlockBytes);
     }
 }

@@ -24,7 +24,15 @@ internal sealed class ViewDraft : IDisposable
         Directory.CreateDirectory(Contents);
         HostPath root = place.Root;
         string top = root.IsFile ? Path.GetDirectoryName(root.Path)! : root.Path;
-        TreeCapture capture = new(top, Contents, new SnapshotStore(directory, time), former: null, new Dictionary<ulong, KnownFile>(), pool, time)
+        TreeCapture capture = new(
+            top,
+            Contents,
+            new SnapshotStore(directory, time),
+            former: null,
+            new Dictionary<ulong, KnownFile>(),
+            pool,
+            time
+        )
         {
             OnlyName = root.IsFile ? HostPath.Raw(Path.GetFileName(root.Path)) : null,
         };
@@ -78,7 +86,12 @@ internal sealed class ViewDraft : IDisposable
         }
 
         const uint readableByAll = 0b111_101_101;
-        TreeEntry root = parent with { Mode = TreeEntry.DirectoryType | readableByAll, Attributes = [], Flags = InodeFlags.None };
+        TreeEntry root = parent with
+        {
+            Mode = TreeEntry.DirectoryType | readableByAll,
+            Attributes = [],
+            Flags = InodeFlags.None,
+        };
         return [root, file with { Name = PlaceView.FileName, Path = $"./{PlaceView.FileName}" }];
     }
 }

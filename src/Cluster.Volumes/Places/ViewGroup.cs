@@ -26,7 +26,9 @@ internal sealed class ViewGroup(WorkDirectory work, VolumePool pool, TimeProvide
         Dictionary<string, DataPlace> places = new(StringComparer.Ordinal);
         foreach (string name in names.Distinct())
         {
-            Try(name, () => places[name] = finder.Find(name) ?? throw new IOException("it does not exist on this node"));
+            Try(name, () =>
+                places[name] = finder.Find(name) ?? throw new IOException("it does not exist on this node")
+            );
         }
 
         foreach ((string name, DataPlace place) in places)
@@ -47,7 +49,9 @@ internal sealed class ViewGroup(WorkDirectory work, VolumePool pool, TimeProvide
             Try(name, () =>
             {
                 draft.Member.ThrowIfFailed();
-                _results[name] = draft.Member.IsConsistent ? draft.Build(name, ct) : new PlaceView(name) { Error = describeBusy(name) };
+                _results[name] = draft.Member.IsConsistent
+                    ? draft.Build(name, ct)
+                    : new PlaceView(name) { Error = describeBusy(name) };
             });
             draft.Dispose();
 
@@ -64,23 +68,23 @@ internal sealed class ViewGroup(WorkDirectory work, VolumePool pool, TimeProvide
 
     public async ValueTask DisposeAsync() =>
         await VolumeSnapshots.GuardAsync("delete the views", () => BlockingWork.RunAsync(() =>
-        {
-            using (work)
             {
-                foreach (ViewDraft draft in _drafts.Values)
+                using (work)
                 {
-                    draft.Dispose();
+                    foreach (ViewDraft draft in _drafts.Values)
+                    {
+                        draft.Dispose();
+                    }
+
+                    // A container that starts late must find nothing, rather than a part.
+                    if (Directory.Exists(Root))
+                    {
+                        Interop.Rename(Root, Root + "-ended");
+                    }
                 }
 
-                // A container that starts late must find nothing, rather than a part.
-                if (Directory.Exists(Root))
-                {
-                    Interop.Rename(Root, Root + "-ended");
-                }
-            }
-
-            return true;
-        }));
+                return true;
+            }));
 
     /// <summary>A container sees the mounts below a bind source, but a capture stays on one file system.</summary>
     private void RequireComplete(DataPlace place, IEnumerable<DataPlace> all)
@@ -92,12 +96,16 @@ internal sealed class ViewGroup(WorkDirectory work, VolumePool pool, TimeProvide
 
         if (HostPath.Contains(place.Root.Path, HostPath.Find(pool.Root)!.Path))
         {
-            throw new IOException("it contains the node's volumes and snapshots: mount a directory that has only the service's data");
+            throw new IOException(
+                "it contains the node's volumes and snapshots: mount a directory that has only the service's data"
+            );
         }
 
         if (place.Root.FindMounts().Except(all.Select(static other => other.Root.Path)).FirstOrDefault() is { } mount)
         {
-            throw new IOException($"another file system is mounted at {mount}, whose files would be missing: give it a bind mount of its own");
+            throw new IOException(
+                $"another file system is mounted at {mount}, whose files would be missing: give it a bind mount of its own"
+            );
         }
     }
 
@@ -107,9 +115,13 @@ internal sealed class ViewGroup(WorkDirectory work, VolumePool pool, TimeProvide
         {
             step();
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException or RuntimeException)
+        catch (Exception e)
+            when (e is IOException or UnauthorizedAccessException or InvalidDataException or RuntimeException)
         {
-            _results[name] = new PlaceView(name) { Error = $"cannot take a snapshot of {DataPlaces.Describe(name)}: {e.Message}" };
+            _results[name] = new PlaceView(name)
+            {
+                Error = $"cannot take a snapshot of {DataPlaces.Describe(name)}: {e.Message}",
+            };
         }
     }
 }

@@ -13,7 +13,12 @@ namespace Cluster.Volumes.Snapshots;
 /// <param name="time">Measures the passes.</param>
 /// <param name="longestPlainPass">A tree without reflinks whose passes take longer gets no pause, and is not consistent.</param>
 internal sealed class GroupCapture(
-    IReadOnlyList<GroupMember> members, IPlaceUsers users, ReserveAccess reserve, TimeProvider time, TimeSpan longestPlainPass)
+    IReadOnlyList<GroupMember> members,
+    IPlaceUsers users,
+    ReserveAccess reserve,
+    TimeProvider time,
+    TimeSpan longestPlainPass
+)
 {
     /// <summary>The most that a pause may be expected to take. It leaves a margin below <see cref="ContainerFreezer.Limit"/>.</summary>
     public static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(20);
@@ -56,7 +61,10 @@ internal sealed class GroupCapture(
     private async Task<List<GroupMember>> FindNewUsersAsync(CancellationToken ct)
     {
         GroupMember[] active = Active;
-        IReadOnlyList<IReadOnlyList<string>> found = await users.FindAsync([.. active.Select(static member => member.Place)], ct);
+        IReadOnlyList<IReadOnlyList<string>> found = await users.FindAsync(
+            [.. active.Select(static member => member.Place)],
+            ct
+        );
         List<GroupMember> disturbed = [];
         foreach ((GroupMember member, IReadOnlyList<string> now) in active.Zip(found))
         {
@@ -112,7 +120,10 @@ internal sealed class GroupCapture(
     private void DropBusy()
     {
         TimeSpan expected = TimeSpan.Zero;
-        foreach (GroupMember member in Live.Where(static one => !one.Capture.SharesBlocks).OrderBy(static one => one.LastPass))
+        foreach (
+            GroupMember member in Live.Where(static one => !one.Capture.SharesBlocks)
+                .OrderBy(static one => one.LastPass)
+        )
         {
             expected += member.LastPass;
             member.IsConsistent = member.LastPass <= longestPlainPass && expected <= LongestPause;
@@ -131,7 +142,12 @@ internal sealed class GroupCapture(
     {
         try
         {
-            Paused = reserve.WhileFrozen([.. live.SelectMany(static member => member.Users).Distinct()], Flush, Read, ct);
+            Paused = reserve.WhileFrozen(
+                [.. live.SelectMany(static member => member.Users).Distinct()],
+                Flush,
+                Read,
+                ct
+            );
         }
         catch (IOException e)
         {

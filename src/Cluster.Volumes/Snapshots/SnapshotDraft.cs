@@ -32,7 +32,10 @@ internal sealed class SnapshotDraft : IDisposable
         try
         {
             _work = pool.Begin();
-            Member = new GroupMember(volume, new TreeCapture(root, _work.Path, shelf, former?.Manifest, known, pool, time));
+            Member = new GroupMember(
+                volume,
+                new TreeCapture(root, _work.Path, shelf, former?.Manifest, known, pool, time)
+            );
         }
         catch
         {
@@ -52,7 +55,10 @@ internal sealed class SnapshotDraft : IDisposable
         Manifest manifest = Member.ToManifest(at, Labels);
         if (addsChecksums)
         {
-            manifest = manifest with { Entries = new CapturedChecksums(_shelf, _former?.Manifest, Member.Capture, _work.Path).Add(ct) };
+            manifest = manifest with
+            {
+                Entries = new CapturedChecksums(_shelf, _former?.Manifest, Member.Capture, _work.Path).Add(ct),
+            };
         }
 
         _shelf.Commit(name, manifest, _work.Path);

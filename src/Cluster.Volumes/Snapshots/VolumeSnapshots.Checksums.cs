@@ -179,7 +179,10 @@ internal sealed partial class VolumeSnapshots
         string detail
     );
 
-    [LoggerMessage(LogLevel.Warning, "the primary of volume {Volume} has found damage, so this node keeps its replica as snapshot {Snapshot}")]
+    [LoggerMessage(
+        LogLevel.Warning,
+        "the primary of volume {Volume} has found damage, so this node keeps its replica as snapshot {Snapshot}"
+    )]
     private static partial void LogKept(ILogger logger, string volume, string snapshot);
 
     [LoggerMessage(

@@ -35,18 +35,20 @@ internal sealed partial class VolumeSnapshots
     }
 
     public Task<IVolumeStage> StageAsync(string volume, long sizeBytes, CancellationToken ct) =>
-        GuardAsync(volume.Length > 0 ? $"restore volume {volume}" : "receive the backup", () => BlockingWork.RunAsync(() =>
-            {
-                pool.Attach();
-                bool exists = volume.Length > 0 && store.Has(Checked(volume));
-                if (exists)
+        GuardAsync(volume.Length > 0 ? $"restore volume {volume}" : "receive the backup", () => BlockingWork.RunAsync(
+                () =>
                 {
-                    // Refuses a volume whose files are elsewhere.
-                    PathOf(volume);
-                }
+                    pool.Attach();
+                    bool exists = volume.Length > 0 && store.Has(Checked(volume));
+                    if (exists)
+                    {
+                        // Refuses a volume whose files are elsewhere.
+                        PathOf(volume);
+                    }
 
-                return _stages.Create(replaces: exists, Math.Max(sizeBytes, 0));
-            }));
+                    return _stages.Create(replaces: exists, Math.Max(sizeBytes, 0));
+                }
+            ));
 
     public Task CommitAsync(string stage, string volume, string? keepAs, BackupTags origin, CancellationToken ct) =>
         InTurnAsync(

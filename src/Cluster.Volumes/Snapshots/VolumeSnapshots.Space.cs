@@ -97,11 +97,26 @@ internal sealed partial class VolumeSnapshots
     }
 
     /// <summary>Works on a snapshot in the volume's turn.</summary>
-    private Task<T> InTurnForAsync<T>(string? snapshot, string volume, string what, Func<VolumeState, Task<T>> workAsync, CancellationToken ct) =>
-        InTurnAsync(volume, what, state => WithReserveAsync([new(volume, snapshot ?? "")], () => workAsync(state), ct), ct);
+    private Task<T> InTurnForAsync<T>(
+        string? snapshot,
+        string volume,
+        string what,
+        Func<VolumeState, Task<T>> workAsync,
+        CancellationToken ct
+    ) =>
+        InTurnAsync(
+            volume,
+            what,
+            state => WithReserveAsync([new(volume, snapshot ?? "")], () => workAsync(state), ct),
+            ct
+        );
 
     /// <summary>If the snapshots belong to a move or a replica, the work also succeeds on a full pool.</summary>
-    private Task<T> WithReserveAsync<T>(IReadOnlyList<SnapshotKey> snapshots, Func<Task<T>> workAsync, CancellationToken ct)
+    private Task<T> WithReserveAsync<T>(
+        IReadOnlyList<SnapshotKey> snapshots,
+        Func<Task<T>> workAsync,
+        CancellationToken ct
+    )
     {
         // The reserve cannot hold the full copy that a volume outside the pool needs.
         bool isOutside = snapshots.Any(one => store.Has(one.Volume) && !IsInPool(one.Volume));

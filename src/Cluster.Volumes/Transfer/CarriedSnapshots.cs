@@ -19,7 +19,11 @@ internal static class CarriedSnapshots
         [
             .. shelf
                 .List()
-                .Where(static one => !one.Head.IsDamaged && !VolumeSnapshots.IsTransient(one.Name) && VolumeSnapshotNames.FollowsVolume(one.Name))
+                .Where(static one =>
+                    !one.Head.IsDamaged
+                    && !VolumeSnapshots.IsTransient(one.Name)
+                    && VolumeSnapshotNames.FollowsVolume(one.Name)
+                )
                 .Select(static one => (one.Head.Id, one.Name))
                 .Reverse(),
         ];
@@ -28,7 +32,12 @@ internal static class CarriedSnapshots
         output.Write(Encoding.ASCII.GetBytes(string.Concat(Of(shelf).Select(static one => $"{one.Id} {one.Name}\n"))));
 
     /// <summary>Returns those of another node.</summary>
-    public static async Task<List<(Guid Id, string Name)>> ReadAsync(ISnapshotSource source, NodeId from, string volume, CancellationToken ct)
+    public static async Task<List<(Guid Id, string Name)>> ReadAsync(
+        ISnapshotSource source,
+        NodeId from,
+        string volume,
+        CancellationToken ct
+    )
     {
         byte[] buffer = new byte[MaxBytes];
         using MemoryStream received = new(buffer);
@@ -41,7 +50,9 @@ internal static class CarriedSnapshots
             throw new InvalidDataException("the other node has too many snapshots");
         }
 
-        string[] lines = Encoding.ASCII.GetString(buffer, 0, (int)received.Position).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        string[] lines = Encoding
+            .ASCII.GetString(buffer, 0, (int)received.Position)
+            .Split('\n', StringSplitOptions.RemoveEmptyEntries);
         return [.. lines.Select(Parse)];
     }
 

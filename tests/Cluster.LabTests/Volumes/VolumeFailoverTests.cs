@@ -29,23 +29,27 @@ public sealed partial class VolumeFailoverTests(TwoMachinesFixture fixture, ITes
 
     [Fact]
     public Task A_shutdown_sends_the_last_writes_so_that_the_failover_loses_no_row() =>
-        WithDatabaseOnWorkerAsync(["cluster.copies=2", "cluster.copies.every=1h"], async (lab, database, ct) =>
-        {
-            // With this interval, only the final sync can replicate the rows that follow.
-            await database.ExplainsAsync(ReplicaChecks.HasCopy, ct);
-            await database.WritesAgainAsync(ct);
-            await ShutDownAsync(lab, Worker, ct);
-            await database.ExplainsAsync("has failed over: no writes were lost", ct);
-            await database.WritesAgainAsync(ct);
+        WithDatabaseOnWorkerAsync(
+            ["cluster.copies=2", "cluster.copies.every=1h"],
+            async (lab, database, ct) =>
+            {
+                // With this interval, only the final sync can replicate the rows that follow.
+                await database.ExplainsAsync(ReplicaChecks.HasCopy, ct);
+                await database.WritesAgainAsync(ct);
+                await ShutDownAsync(lab, Worker, ct);
+                await database.ExplainsAsync("has failed over: no writes were lost", ct);
+                await database.WritesAgainAsync(ct);
 
-            Assert.Equal(Manager, await database.HostAsync(ct));
-            Assert.Empty(await database.TakeMissingAsync(ct));
-            CommandResult log = await lab.RunAsync(["logs", Worker], ct);
-            Assert.Contains("the final sync is complete", log.Output, StringComparison.Ordinal);
+                Assert.Equal(Manager, await database.HostAsync(ct));
+                Assert.Empty(await database.TakeMissingAsync(ct));
+                CommandResult log = await lab.RunAsync(["logs", Worker], ct);
+                Assert.Contains("the final sync is complete", log.Output, StringComparison.Ordinal);
 
-            await lab.RebootAsync(Worker, ct);
-            await database.ExplainsAsync("keeps its old volume in the snapshot", ct);
-        }, hasLogVolume: true);
+                await lab.RebootAsync(Worker, ct);
+                await database.ExplainsAsync("keeps its old volume in the snapshot", ct);
+            },
+            hasLogVolume: true
+        );
 
     [Fact]
     public Task A_power_cut_loses_only_what_the_replica_lacks_and_keeps_that_in_a_snapshot() =>
@@ -97,13 +101,21 @@ public sealed partial class VolumeFailoverTests(TwoMachinesFixture fixture, ITes
         );
     }
 
-    private Task WithDatabaseOnWorkerAsync(string[] labels, Func<Lab, CopiedDatabase, CancellationToken, Task> test, bool hasLogVolume = false) =>
+    private Task WithDatabaseOnWorkerAsync(
+        string[] labels,
+        Func<Lab, CopiedDatabase, CancellationToken, Task> test,
+        bool hasLogVolume = false
+    ) =>
         fixture.RunAsync(
             output,
             async (lab, ct) =>
             {
                 // Each write starts processes, and other labs need the CPUs too.
-                CopiedDatabase database = new(lab) { WriteInterval = TimeSpan.FromSeconds(1), HasLogVolume = hasLogVolume };
+                CopiedDatabase database = new(lab)
+                {
+                    WriteInterval = TimeSpan.FromSeconds(1),
+                    HasLogVolume = hasLogVolume,
+                };
                 await database.ClusterAsync(ct, "node", "update", "--volume-failover-timeout", "15s");
                 await database.ClusterAsync(ct, "node", "update", "--availability", "pause", Manager);
                 await database.CreateAsync(labels, ct);

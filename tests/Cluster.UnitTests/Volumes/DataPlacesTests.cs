@@ -36,14 +36,19 @@ public sealed class DataPlacesTests : IDisposable
 
         Assert.All(held.Views, static view => Assert.Equal("", view.Error));
         Assert.Equal([false, false, true], held.Views.Select(static view => view.IsFile));
-        string[] numbers = [.. held.Views.Select(static view => File.ReadAllText(Assert.Single(Directory.GetFiles(view.Path))))];
+        string[] numbers =
+        [
+            .. held.Views.Select(static view => File.ReadAllText(Assert.Single(Directory.GetFiles(view.Path)))),
+        ];
         Assert.NotEqual("0\n", Assert.Single(numbers.Distinct()));
     }
 
     [Fact]
     public async Task A_view_has_every_kind_of_file_and_ends_with_its_request()
     {
-        _node.Run("mkdir -p a/b; echo one >a/b/file; ln a/b/file same; ln -s /etc/passwd out; : >empty; truncate -s 9M holes; chmod 640 same");
+        _node.Run(
+            "mkdir -p a/b; echo one >a/b/file; ln a/b/file same; ln -s /etc/passwd out; : >empty; truncate -s 9M holes; chmod 640 same"
+        );
         string before = _node.Picture();
         PlaceView view;
         await using (IPlaceViews held = await Places.ViewAsync(["db"], None))
@@ -67,7 +72,9 @@ public sealed class DataPlacesTests : IDisposable
         await using IPlaceViews held = await Places.ViewAsync(places, None);
 
         Assert.Equal(places, held.Views.Select(static view => view.Place));
-        Assert.All(held.Views.SkipLast(1), static view => Assert.Contains(view.Place, view.Error, StringComparison.Ordinal));
+        Assert.All(held.Views.SkipLast(1), static view =>
+            Assert.Contains(view.Place, view.Error, StringComparison.Ordinal)
+        );
         Assert.Equal("1\n", _node.Run("cat file", held.Views[^1].Path));
         Assert.Equal(new Dictionary<string, long> { ["db"] = 2 }, await Places.MeasureAsync(places, None));
     }
@@ -81,7 +88,10 @@ public sealed class DataPlacesTests : IDisposable
         Assert.Equal(path + ".before", await DeliverAsync("echo 2 >b", path));
         Assert.Equal(path + ".before-2", await DeliverAsync("echo 3 >c", path));
 
-        Assert.Equal("data/c:3\ndata.before/a:1\ndata.before-2/b:2\n", _node.Run("cd new; grep -r . data data.before data.before-2", _host));
+        Assert.Equal(
+            "data/c:3\ndata.before/a:1\ndata.before-2/b:2\n",
+            _node.Run("cd new; grep -r . data data.before data.before-2", _host)
+        );
         Assert.Equal(3, Directory.GetFileSystemEntries(Path.Combine(_host, "new")).Length);
     }
 
@@ -104,7 +114,9 @@ public sealed class DataPlacesTests : IDisposable
 
         await Assert.ThrowsAsync<RuntimeException>(() => DeliverAsync("echo new >other", path, isFile: true));
         await Assert.ThrowsAsync<RuntimeException>(() => DeliverAsync("echo new >a", _node.Store.PathOf("db")));
-        await Assert.ThrowsAsync<RuntimeException>(() => Places.DeliverAsync("ended", path, isFile: false, "before", None));
+        await Assert.ThrowsAsync<RuntimeException>(() =>
+            Places.DeliverAsync("ended", path, isFile: false, "before", None)
+        );
         _node.Running.Add("container");
         await Assert.ThrowsAsync<RuntimeException>(() => DeliverAsync("echo new >a", path));
 
@@ -124,13 +136,21 @@ public sealed class DataPlacesTests : IDisposable
             Mounting("beside", "/none/data2", "rw"),
         ];
 
-        Assert.Equal(["same", "above", "below"], ContainerPlaceUsers.WritersOf("/none/data", ContainerPlaceUsers.BindsOf(containers)));
+        Assert.Equal(
+            ["same", "above", "below"],
+            ContainerPlaceUsers.WritersOf("/none/data", ContainerPlaceUsers.BindsOf(containers))
+        );
 
         static Container Mounting(string id, string source, string mode) =>
             new()
             {
                 Id = id,
-                Spec = new() { Value = ByteString.CopyFromUtf8($$"""{"mounts":[{"source":"{{source}}","options":["rbind","{{mode}}"]}]}""") },
+                Spec = new()
+                {
+                    Value = ByteString.CopyFromUtf8(
+                        $$"""{"mounts":[{"source":"{{source}}","options":["rbind","{{mode}}"]}]}"""
+                    ),
+                },
             };
     }
 

@@ -197,7 +197,15 @@ public sealed class ReplicaDamageTests : IAsyncLifetime
         else if (cause == "accept")
         {
             await _primary.Snapshots.AcceptDamageAsync("db", Newest, None);
-            await _replica.Snapshots.VerifyAsync(new("db") { Id = Id, Primary = new NodeId(1), Repairs = true }, None);
+            await _replica.Snapshots.VerifyAsync(
+                new("db")
+                {
+                    Id = Id,
+                    Primary = new NodeId(1),
+                    Repairs = true,
+                },
+                None
+            );
         }
 
         // A slow replica skips the first of these rounds.
@@ -206,7 +214,9 @@ public sealed class ReplicaDamageTests : IAsyncLifetime
         await ReplicateAsync();
         await ReplicateAsync();
 
-        VolumeSnapshot kept = Assert.Single(await _replica.Snapshots.ListAsync(None), static one => !VolumeSnapshotNames.IsCopy(one.Name));
+        VolumeSnapshot kept = Assert.Single(await _replica.Snapshots.ListAsync(None), static one =>
+            !VolumeSnapshotNames.IsCopy(one.Name)
+        );
         await _replica.Snapshots.RestoreAsNewAsync("db", kept.Name, "found", None);
         Assert.Equal(intact, _replica.Picture("found"));
         await _replica.Snapshots.RestoreAsNewAsync("db", Newest, "current", None);

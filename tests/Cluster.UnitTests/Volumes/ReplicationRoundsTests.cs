@@ -69,24 +69,47 @@ public sealed class ReplicationRoundsTests
         Assert.Equal([4, 4], Offered());
     }
 
-    private static string NameOf(VolumeStateMachine volume, int round) => new CopyStamp(1, round).NameFor(volume.Assignment.Id);
+    private static string NameOf(VolumeStateMachine volume, int round) =>
+        new CopyStamp(1, round).NameFor(volume.Assignment.Id);
 
     private static void Advise(VolumeStateMachine volume, int newest, bool wantsSnapshot = false) =>
-        volume.Advise(new(volume.Assignment.Id, 1) { Newest = new(1, newest), WantsSnapshot = wantsSnapshot, Needed = [new(1, newest)] });
+        volume.Advise(
+            new(volume.Assignment.Id, 1)
+            {
+                Newest = new(1, newest),
+                WantsSnapshot = wantsSnapshot,
+                Needed = [new(1, newest)],
+            }
+        );
 
     private static void End(VolumeStateMachine volume, int[] rounds)
     {
         string name = volume.Assignment.Name;
         VolumeSnapshot[] snapshots =
         [
-            .. rounds.Select(round => new VolumeSnapshot(name, NameOf(volume, round), DateTimeOffset.UnixEpoch.AddSeconds(round), 1)),
+            .. rounds.Select(round => new VolumeSnapshot(
+                name,
+                NameOf(volume, round),
+                DateTimeOffset.UnixEpoch.AddSeconds(round),
+                1
+            )),
         ];
-        volume.End(error: null, new(Exists: volume.Assignment.Duty == VolumeDuty.Write, CanSnapshot: true, snapshots), isInUse: false, Now);
+        volume.End(
+            error: null,
+            new(Exists: volume.Assignment.Duty == VolumeDuty.Write, CanSnapshot: true, snapshots),
+            isInUse: false,
+            Now
+        );
     }
 
     private void Start(VolumeDuty duty, int[] data, int[] wal)
     {
-        VolumeAssignment first = new(new VolumeId(1), "data", 1, duty) { Group = new(1), Every = TimeSpan.FromSeconds(10), IsLeased = true };
+        VolumeAssignment first = new(new VolumeId(1), "data", 1, duty)
+        {
+            Group = new(1),
+            Every = TimeSpan.FromSeconds(10),
+            IsLeased = true,
+        };
         _data = new(first);
         _wal = new(first with { Id = new(2), Name = "wal" });
         _rounds = Assert.Single(ReplicationRounds.Assign([_data, _wal]));

@@ -147,7 +147,9 @@ internal static class VolumeRules
                 or VolumeAction.Prepare;
 
     private static string[] NamesIn(VolumeRequest request) =>
-        request.NewVolume.Length > 0 ? [.. VolumeAccess.PlacesOf(request), request.NewVolume] : [.. VolumeAccess.PlacesOf(request)];
+        request.NewVolume.Length > 0
+            ? [.. VolumeAccess.PlacesOf(request), request.NewVolume]
+            : [.. VolumeAccess.PlacesOf(request)];
 
     private static VolumeRequest? Parse(ExecStart start)
     {

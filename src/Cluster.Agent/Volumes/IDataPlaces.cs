@@ -14,6 +14,9 @@ public interface IDataPlaces
     /// <summary>Returns the size of the files of each place that has files on this node.</summary>
     Task<IReadOnlyDictionary<string, long>> MeasureAsync(IReadOnlyList<string> places, CancellationToken ct);
 
+    /// <summary>Returns those of the absolute paths that exist, also sockets and devices. It reads no directory.</summary>
+    Task<string[]> FindPathsAsync(IReadOnlyList<string> paths);
+
     /// <summary>Gives a path that no running container has mounted the files of a stage, and uses the stage up.</summary>
     /// <param name="stage">The id of an <see cref="IVolumeStage"/>.</param>
     /// <param name="path">An absolute path.</param>

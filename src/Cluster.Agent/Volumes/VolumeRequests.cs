@@ -140,7 +140,9 @@ public sealed class VolumeRequests(IVolumeStore volumes, IVolumeFiles files, Sta
 
     private async Task MeasureAsync(VolumeRequest request, IExecClient client, CancellationToken ct)
     {
-        IReadOnlyDictionary<string, long> sizes = await files.Places.MeasureAsync(request.Places, ct);
+        IReadOnlyDictionary<string, long> sizes = request.OnlyExistence
+            ? (await files.Places.FindPathsAsync(request.Places)).Distinct().ToDictionary(static path => path, static _ => 0L)
+            : await files.Places.MeasureAsync(request.Places, ct);
         await AnswerAsync(client, new PlaceSizes { Bytes = { sizes.ToDictionary() } }, ct);
     }
 

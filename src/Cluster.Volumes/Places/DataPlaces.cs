@@ -66,6 +66,12 @@ internal sealed class DataPlaces(
         }
     }
 
+    public Task<string[]> FindPathsAsync(IReadOnlyList<string> paths)
+    {
+        IEnumerable<string> found = paths.Where(static path => Path.IsPathRooted(path) && HostPath.Find(path) is not null);
+        return VolumeSnapshots.GuardAsync("look for paths", () => BlockingWork.RunAsync(found.ToArray));
+    }
+
     public Task<string?> DeliverAsync(string stage, string path, bool isFile, string keepAs, CancellationToken ct) =>
         VolumeSnapshots.GuardAsync($"restore {path}", async () =>
         {

@@ -117,6 +117,7 @@ public sealed class ProblemLoop(StoreView start)
             .. OfServices(RequestRules.FindFailingTask),
             .. DeployRules.FindOperations(situation),
             .. DeployRules.FindGitFailures(situation),
+            .. ImportRules.Find(situation),
         ];
     }
 

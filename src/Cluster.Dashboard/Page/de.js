@@ -240,6 +240,7 @@ export default {
   'failing task': 'fehlerhafter Task',
   'deployment failed': 'Deployment fehlgeschlagen',
   'overdue': 'überfällig',
+  'import interrupted': 'Import unterbrochen',
   'restore drill failed': 'Wiederherstellungstest fehlgeschlagen',
   'backup failed': 'Backup fehlgeschlagen',
   'backup overdue': 'Backup überfällig',

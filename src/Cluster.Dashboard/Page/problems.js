@@ -18,6 +18,7 @@ const kinds = {
   'failing-task': t('failing task'),
   'deploy-failed': t('deployment failed'),
   'git-sync-failed': t('sync failed'),
+  'import-interrupted': t('import interrupted'),
   'job-failed': t('failed'),
   'job-overdue': t('overdue'),
   'drill-failed': t('restore drill failed'),

@@ -20,6 +20,7 @@ public static class ProblemKinds
     public const string FailingTask = "failing-task";
     public const string DeployFailed = "deploy-failed";
     public const string GitSyncFailed = "git-sync-failed";
+    public const string ImportInterrupted = "import-interrupted";
     public const string JobFailed = "job-failed";
     public const string JobOverdue = "job-overdue";
     public const string BackupFailed = "backup-failed";
@@ -46,6 +47,7 @@ public static class ProblemKinds
         FailingTask,
         DeployFailed,
         GitSyncFailed,
+        ImportInterrupted,
         JobFailed,
         JobOverdue,
         BackupFailed,

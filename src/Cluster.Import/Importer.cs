@@ -89,7 +89,7 @@ internal sealed class Importer(ImportSession session)
         {
             foreach (ImportPlan plan in plans)
             {
-                await new ImportRun(session, plan.Record).StartAsync(plan, ct);
+                await new ImportRun(session, plan.Record, source.Id).StartAsync(plan, ct);
             }
         }
     }
@@ -124,6 +124,13 @@ internal sealed class Importer(ImportSession session)
 
         if (record.Phase == ImportPhase.Imported)
         {
+            if (!Options.IsDryRun)
+            {
+                // The command may have been killed just before its end.
+                await using StatusMark mark = new(session, record, source.Id);
+                await mark.RemoveAsync();
+            }
+
             IEnumerable<string> removed = record.Services.Where(service => !target.HasService(service));
             await session.PrintAsync(
                 $"{record.Name}: already imported",
@@ -154,7 +161,7 @@ internal sealed class Importer(ImportSession session)
         await session.PrintAsync($"resume {record.Name}", running.Append(next));
         if (await session.ConfirmAsync("Resume?", ct))
         {
-            await new ImportRun(session, record).ResumeAsync(ct);
+            await new ImportRun(session, record, source.Id).ResumeAsync(ct);
         }
     }
 
@@ -163,7 +170,10 @@ internal sealed class Importer(ImportSession session)
         // The last comes first, because it may use networks and secrets of earlier ones.
         UndoRun[] runs =
         [
-            .. session.Journal.Records.Where(IsSelected).Reverse().Select(record => new UndoRun(session, record)),
+            .. session
+                .Journal.Records.Where(IsSelected)
+                .Reverse()
+                .Select(record => new UndoRun(session, record, source)),
         ];
         if (runs.Length == 0)
         {
@@ -173,7 +183,7 @@ internal sealed class Importer(ImportSession session)
 
         foreach (UndoRun run in runs)
         {
-            await run.PlanAsync(source, ct);
+            await run.PlanAsync(ct);
         }
 
         if (await session.ConfirmAsync("Return to the old services and their data?", ct))

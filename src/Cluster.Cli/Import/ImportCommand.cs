@@ -35,7 +35,10 @@ internal sealed class ImportCommand : CliCommand
         _dryRun = Switch("--dry-run", "Run the checks and print the plan, but change nothing");
         _yes = Switch("--yes", "Do not ask for confirmation", "-y");
         _undo = Switch("--undo", "Remove the imported services, keep their volumes, and start the old ones again");
-        _force = Switch("--force", "With --undo: start the old services even if the new ones cannot be stopped");
+        _force = Switch(
+            "--force",
+            "With --undo: start the old services even if the new ones cannot be stopped, or their files not returned"
+        );
         _map = Texts("--map", "OLD=NEW: give the volumes and labels of node OLD to node NEW; can be repeated");
         _ssh = Texts(
             "--ssh",
@@ -43,7 +46,7 @@ internal sealed class ImportCommand : CliCommand
         );
         _acceptBind = Texts(
             "--accept-bind",
-            "A path of bind mounts that you have provided on the new nodes; can be repeated"
+            "A path of bind mounts that you have provided on the new nodes, and that is not copied; can be repeated"
         );
         _timeout.Description = "Maximum time to wait for an image, or for services to stop or start (default: 10m)";
         Add(_timeout);

@@ -1,12 +1,13 @@
 using Cluster.Control.Api;
+using Cluster.Model.Import;
 using Cluster.Model.Parsing;
 using Cluster.Model.Volumes;
 
 namespace Cluster.Control.Import;
 
 /// <summary>
-/// An import gives names to anonymous volumes, which the user's Compose file does not know. Deploying that file keeps
-/// them mounted, as Docker Compose does, so that a database does not start empty. Pure.
+/// An import gives names to anonymous volumes and turns bind mounts into volumes, which the user's Compose file does not
+/// know. Deploying that file keeps them mounted, so that a database does not start empty. Pure.
 /// </summary>
 internal static class ImportedMounts
 {
@@ -28,7 +29,7 @@ internal static class ImportedMounts
             Mount? given = service.Container.Mounts.FirstOrDefault(mount =>
                 SlashPath.Clean(mount.Target) == SlashPath.Clean(imported.Target)
             );
-            if (given is null or { Type: MountType.Volume, Source: "", Storage: null })
+            if (StandsFor(imported, given))
             {
                 IEnumerable<Mount> mounts = service
                     .Container.Mounts.Where(mount => mount != given)
@@ -41,5 +42,12 @@ internal static class ImportedMounts
         return service;
     }
 
-    public static bool IsImported(Mount mount) => mount.VolumeLabels.Get(AnonymousVolume.ImportedLabel) is not null;
+    public static bool IsImported(Mount mount) =>
+        mount.VolumeLabels.Get(AnonymousVolume.ImportedLabel) is not null || ImportedBind.Is(mount);
+
+    /// <summary>The source of a bind mount is not compared, because a relative one depends on where the file is deployed from.</summary>
+    private static bool StandsFor(Mount imported, Mount? given) =>
+        ImportedBind.Is(imported)
+            ? given is { Type: MountType.Bind }
+            : given is null or { Type: MountType.Volume, Source: "", Storage: null };
 }

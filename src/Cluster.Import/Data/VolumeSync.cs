@@ -44,6 +44,9 @@ internal sealed class VolumeSync(
     /// <summary>The labels of the volume, if it has to be created.</summary>
     public Labels Labels { get; init; } = Labels.Empty;
 
+    /// <summary>The name of the only file of the directory that is copied, or null.</summary>
+    public string? File { get; init; }
+
     /// <summary>Gets the number of compressed bytes that the current call has sent.</summary>
     public Action<long>? Progress { get; init; }
 
@@ -76,7 +79,7 @@ internal sealed class VolumeSync(
     /// <summary>Checks the programs on both sides and the node's free space, and changes nothing.</summary>
     public async Task<SyncCheck> CheckAsync(CancellationToken ct)
     {
-        await source.RunAsync($"checking {directory}", SourceScripts.Check(directory), Privilege.Root, ct);
+        await source.RunAsync($"checking {directory}", SourceScripts.Check(directory, File), Privilege.Root, ct);
         _target ??= await FindNodeAsync(daemon, node, volume, ct);
         VolumeRequest request = new() { Action = VolumeAction.SyncCheck, Volume = volume };
         SyncTargetState state = SyncTargetState.Parser.ParseFrom(
@@ -123,7 +126,9 @@ internal sealed class VolumeSync(
         SourceListing listing = await CopyAsync(isLive: false, ct);
         if (listing.FindChange(await ListAsync(isLive: false, ct)) is { } path)
         {
-            throw Failure($"{directory}{path} has changed during the final copy: stop everything that writes there");
+            throw Failure(
+                $"{directory.TrimEnd('/')}{path} has changed during the final copy: stop everything that writes there"
+            );
         }
 
         return ResultOf(listing);
@@ -176,18 +181,22 @@ internal sealed class VolumeSync(
         _previous = null;
         if (hasSparseChanges)
         {
-            await SendAsync(SourceScripts.SendSparseFiles(directory), plan, isLive, ct);
+            await SendAsync(SourceScripts.SendSparseFiles(directory, File), plan, isLive, ct);
             plan = listing.PlanAgain();
         }
 
-        await SendAsync(SourceScripts.SendAll(directory, listing.LargestFileBytes), plan, isLive, ct);
+        await SendAsync(SourceScripts.SendAll(directory, File, listing.LargestFileBytes), plan, isLive, ct);
         _previous = listing;
         return listing;
     }
 
     private async Task<SourceListing> ListAsync(bool isLive, CancellationToken ct)
     {
-        using ScriptProcess find = await source.StartAsync(SourceScripts.List(directory, isLive), Privilege.Root, ct);
+        using ScriptProcess find = await source.StartAsync(
+            SourceScripts.List(directory, File, isLive),
+            Privilege.Root,
+            ct
+        );
         try
         {
             SourceListing? listing = await SourceListing.ReadAsync(find.Output, ct);

@@ -21,7 +21,7 @@ internal sealed class ImportPlan
         SourceState source,
         TargetState target,
         NodeMap nodes,
-        IReadOnlyList<string> acceptedBinds
+        BindSources binds
     )
     {
         _source = source;
@@ -31,10 +31,11 @@ internal sealed class ImportPlan
         [
             .. stacks.SelectMany(static stack => stack.Spec.Services).Select(static service => service.Name),
         ];
+        string[] moving = [.. stacks.Select(static stack => stack.Spec.Name)];
         VolumePlan volumes = new(source, target, nodes, services, Findings);
         volumes.Add([.. stacks.SelectMany(static stack => stack.Volumes)]);
-        Placement = new PlacementPlan(source, nodes, volumes, acceptedBinds, Findings);
-        Stacks = [.. stacks.Select(PlanStack)];
+        Placement = new PlacementPlan(source, nodes, volumes, binds, Findings);
+        Stacks = [.. stacks.Select(stack => PlanStack(stack, moving))];
         Networks =
         [
             .. stacks
@@ -49,15 +50,12 @@ internal sealed class ImportPlan
                 .DistinctBy(static file => (file.Spec.Kind, file.Spec.Name))
                 .Select(PlanFile),
         ];
-        Record = new ImportRecord(
-            target.Id,
-            [.. stacks.Select(static stack => stack.Spec.Name)],
-            services,
-            nodes.Successors
-        )
+        Record = new ImportRecord(target.Id, moving, services, nodes.Successors)
         {
             Volumes = volumes.Copies,
-            Facts = [.. ResumeRules.FactsOf(source, services)],
+            Files = [.. stacks.SelectMany(ImportedFile.Of)],
+            RequiredPaths = [.. Services.SelectMany(Placement.PathsFor)],
+            Facts = [.. ResumeRules.FactsOf(source, services, volumes.Copies)],
         };
     }
 
@@ -112,9 +110,12 @@ internal sealed class ImportPlan
         Labels AsMember(Labels labels) => labels.With(StackRecord.Label, stack.Spec.Name);
     }
 
-    private TranslatedStack PlanStack(TranslatedStack stack)
+    private TranslatedStack PlanStack(TranslatedStack stack, string[] moving)
     {
-        Findings.Differences.AddRange(stack.Notes.Select(static note => $"{note.Subject}: {note.Text}"));
+        IEnumerable<Remark> notes = stack.Notes.Where(note =>
+            note.Staying.IsEmpty || note.Staying.Except(moving).Any()
+        );
+        Findings.Differences.AddRange(notes.Select(static note => $"{note.Subject}: {note.Text}"));
         Findings.Obstacles.AddRange(stack.Obstacles.Select(static obstacle => $"{obstacle.Subject}: {obstacle.Text}"));
         if (stack.IsStack && _target.Stacks.Contains(stack.Spec.Name))
         {

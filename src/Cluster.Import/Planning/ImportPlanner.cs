@@ -48,10 +48,11 @@ internal sealed class ImportPlanner(ImportSession session, SourceState source, T
         );
         await session.PrintAsync("nodes", nodes.Describe().Lines);
 
+        BindSources binds = new(source, nodes, session.Options.AcceptedBinds);
         List<ImportPlan> plans = [];
-        foreach (TranslatedStack[] together in StackGroups.Of(stacks))
+        foreach (TranslatedStack[] together in StackGroups.Of(new BindReplacement(stacks, source, binds).Apply()))
         {
-            ImportPlan plan = new(together, source, target, nodes, session.Options.AcceptedBinds);
+            ImportPlan plan = new(together, source, target, nodes, binds);
             plan.Findings.Differences.AddRange(
                 from stack in together
                 from other in staying
@@ -103,6 +104,16 @@ internal sealed class ImportPlanner(ImportSession session, SourceState source, T
             await plan.Findings.CheckAsync("the managers' dry run", () => TryDeployAsync(plan, stack, ct), ct);
         }
 
+        if (
+            TaskContainers.HasShortHistory(session.Hosts.Main)
+            && plan.Services.Any(service => source.FindSwarmService(service.Name) is not null)
+        )
+        {
+            plan.Findings.Actions.Add(
+                $"the Swarm's task history limit is raised to {TaskContainers.MinHistory}, so that it keeps the stopped containers"
+            );
+        }
+
         using ImageHosts managers = await ImageHosts.OpenAsync(session.Context, session.Daemon, ct);
         Api.V1.ListImagesRequest all = new() { Filter = new() };
         string[] tags = [.. (await managers.ListAsync(all, ct)).Select(static image => image.Reference)];
@@ -110,11 +121,43 @@ internal sealed class ImportPlanner(ImportSession session, SourceState source, T
         foreach (ServiceSpec service in plan.Services)
         {
             await plan.Findings.CheckAsync($"service {service.Name}", () => images.AddAsync(service, ct), ct);
+            await NoteLayersAsync(plan, service, ct);
         }
 
+        await TargetPaths.CheckAsync(session.Daemon, target, plan.Record.RequiredPaths, plan.Findings, ct);
         foreach (ImportedVolume copy in plan.Record.Volumes)
         {
             await plan.Findings.CheckAsync($"volume {copy.Name}", () => MeasureAsync(plan, copy, ct), ct);
+        }
+    }
+
+    /// <summary>The old containers are kept, so a failure to measure one is no obstacle.</summary>
+    private async Task NoteLayersAsync(ImportPlan plan, ServiceSpec service, CancellationToken ct)
+    {
+        JsonObject? ofSwarm = source.FindSwarmService(service.Name);
+        foreach (SourceContainer replica in source.ReplicasOf(service.Name).Where(static replica => replica.IsRunning))
+        {
+            string subject = $"service {service.Name} starts without";
+            string place = $"they stay in the old container of {replica.Replica} on {replica.Node.Name}";
+            try
+            {
+                WritableLayer layer = await WritableLayer.ReadAsync(
+                    session.Hosts.On(replica.Node.Id).Shell,
+                    replica,
+                    ofSwarm,
+                    ct
+                );
+                if (layer.HasData)
+                {
+                    plan.Findings.Differences.Add(
+                        $"{subject} its {layer}: {place}; if they are data, move them to a volume first"
+                    );
+                }
+            }
+            catch (CliException e)
+            {
+                plan.Findings.Differences.Add($"{subject} any files outside volumes ({e.Message}): {place}");
+            }
         }
     }
 

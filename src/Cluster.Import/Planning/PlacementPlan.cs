@@ -1,32 +1,24 @@
 using Cluster.Backups.Restoring;
+using Cluster.Import.Progress;
 using Cluster.Import.Source;
+using Cluster.Model.Import;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
+using Cluster.Model.Validation;
+using Cluster.Model.Volumes;
 
 namespace Cluster.Import.Planning;
 
 /// <summary>Adapts the placement of services to the new nodes, and checks that each can run where its data is. Pure.</summary>
-/// <param name="acceptedBinds">The paths that the user has provided on the new nodes.</param>
 internal sealed class PlacementPlan(
     SourceState source,
     NodeMap nodes,
     VolumePlan volumes,
-    IReadOnlyList<string> acceptedBinds,
+    BindSources binds,
     Findings findings
 )
 {
-    /// <summary>These describe a machine and hold no data of a service.</summary>
-    private static readonly string[] SystemPaths =
-    [
-        "/dev",
-        "/proc",
-        "/sys",
-        "/etc/localtime",
-        "/etc/timezone",
-        "/lib/modules",
-    ];
-
     public static bool HasTasks(ServiceSpec service) => service.Mode.IsGlobal() || service.Replicas > 0;
 
     public ServiceSpec Place(ServiceSpec service)
@@ -38,6 +30,12 @@ internal sealed class PlacementPlan(
         string[] withVolumes = volumes.NodesOf(service.Name);
         bool needsPin = service.Replicas > 1 || IsAmbiguous(service, withVolumes);
         if (pinned.Length == 0 && !service.Mode.IsGlobal() && needsPin)
+        {
+            pinned = withVolumes;
+        }
+
+        // On another node, the volume that replaces a bind mount would be created empty.
+        if (pinned.Length == 0 && service.Mode.IsGlobal() && service.Container.Mounts.Any(ImportedBind.Is))
         {
             pinned = withVolumes;
         }
@@ -97,6 +95,16 @@ internal sealed class PlacementPlan(
         ];
     }
 
+    /// <summary>Returns what the tasks of a placed service would fail without. A name with placeholders cannot be checked.</summary>
+    public IEnumerable<RequiredPath> PathsFor(ServiceSpec service) =>
+        from path in service.Container.Mounts.Select(BindSources.PathOf).OfType<string>().Distinct()
+        where
+            HasTasks(service)
+            && HostPaths.IsPath(path)
+            && !path.Contains(TextRules.Placeholder, StringComparison.Ordinal)
+        from node in NodesFor(service)
+        select new RequiredPath(service.Name, node.Name, path);
+
     /// <summary>Whether another service brings a volume of the same name to another node.</summary>
     private bool IsAmbiguous(ServiceSpec service, string[] withVolumes) =>
         volumes.Copies.Any(copy =>
@@ -125,41 +133,54 @@ internal sealed class PlacementPlan(
         return unmet;
     }
 
-    /// <summary>Bind mounts are not copied, so their service must stay on its machines.</summary>
+    /// <summary>The remaining bind mounts are not copied, so their service must stay on its machines.</summary>
     private string[] NodesWithBinds(ServiceSpec service)
     {
-        string[] paths =
+        findings.Differences.AddRange(
+            service
+                .Container.Mounts.Where(static mount => mount.Type == MountType.Bind)
+                .Select(mount => $"service {service.Name}: {Describe(mount.Source)}")
+        );
+        Mount[] mounts =
         [
-            .. service
-                .Container.Mounts.Where(static mount =>
-                    mount.Type == MountType.Bind
-                    || mount.Storage is { IsOfNode: true } or { IsDirectory: true, Device.Length: > 0 }
-                )
-                .Select(static mount => mount.Storage?.Device ?? mount.Source)
-                .Where(path => path != "/" && !SystemPaths.Concat(acceptedBinds).Any(parent => IsWithin(path, parent))),
+            .. service.Container.Mounts.Where(mount =>
+                BindSources.PathOf(mount) is { } path && !binds.IsProvided(path)
+            ),
         ];
-        if (paths.Length == 0)
+        if (mounts.Length == 0)
         {
             return [];
         }
 
-        SourceNode[] used = [.. source.ReplicasOf(service.Name).Select(static replica => replica.Node).Distinct()];
-        IReadOnlyList<SourceNode> machines = used.Length > 0 ? used : source.Nodes;
-        if (machines.FirstOrDefault(old => nodes.SameMachine(old) != nodes.Successors[old.Id]) is not { } left)
+        if (binds.FindLeftMachine(service) is not { } left)
         {
-            return [.. machines.Select(old => nodes.Successors[old.Id])];
+            return [.. binds.MachinesOf(service).Select(old => nodes.Successors[old.Id])];
         }
 
-        findings.Obstacles.AddRange(
-            paths.Select(path =>
-                $"service {service.Name} mounts {path} of {left.Name}, which is not copied: provide it on the new nodes, and add --accept-bind {path}"
-            )
-        );
+        foreach (Mount mount in HasTasks(service) ? mounts : [])
+        {
+            string? path = BindSources.PathOf(mount);
+            findings.Obstacles.Add(
+                $"service {service.Name} mounts {path} of {left.Name}, which is not copied: provide it on the new nodes, and add "
+                    + $"--accept-bind {path} ({binds.FindHindrance(service, mount)})"
+            );
+        }
+
         return [];
     }
 
-    private static bool IsWithin(string path, string parent) =>
-        $"{path}/".StartsWith($"{parent.TrimEnd('/')}/", StringComparison.Ordinal);
+    private static string Describe(string bindSource)
+    {
+        if (bindSource.EndsWith("/docker.sock", StringComparison.Ordinal))
+        {
+            return $"{bindSource} shows this cluster only on nodes with 'clusterd --docker-socket {bindSource}'; "
+                + "where Docker runs, it still controls Docker";
+        }
+
+        return bindSource.StartsWith("/var/lib/docker", StringComparison.Ordinal)
+            ? $"the bind mount {bindSource} is not copied, and Cluster stores no logs or volumes there"
+            : $"the bind mount {bindSource} is not copied: it must exist on the nodes that run the service";
+    }
 
     private void CheckNodes(ServiceSpec service, string[] withVolumes)
     {

@@ -2,7 +2,7 @@ using Cluster.Import.Progress;
 using Cluster.Import.Source;
 using Cluster.Import.Translation;
 using Cluster.Model.Import;
-using Cluster.Model.Specs;
+using Cluster.Model.Volumes;
 
 namespace Cluster.Import.Planning;
 
@@ -28,17 +28,29 @@ internal sealed class VolumePlan(
     public void Add(IReadOnlyList<TranslatedVolume> volumes)
     {
         foreach (
-            IGrouping<(string, string), TranslatedVolume> uses in volumes.GroupBy(static volume =>
-                (volume.Source, volume.Name)
-            )
+            IGrouping<(string, string), TranslatedVolume> uses in volumes
+                .Where(static volume => volume.BindUses.IsEmpty)
+                .GroupBy(static volume => (volume.Source, volume.Name))
         )
         {
             TranslatedVolume volume = uses.First() with { Services = [.. uses.SelectMany(static use => use.Services)] };
             foreach (SourceVolume original in ChooseOriginals(volume))
             {
-                Add(volume, original);
-                CheckOtherUsers(original);
+                Add(
+                    CopyOf(volume, original.Node.Id, original.Directory),
+                    volume.Services.Where(service => Uses(service, original))
+                );
+                CheckOtherUsers(
+                    $"volume {original.Name} on {original.Node.Name}",
+                    one => one.Mounts(original),
+                    static _ => true
+                );
             }
+        }
+
+        foreach (TranslatedVolume volume in volumes.Where(static volume => !volume.BindUses.IsEmpty).Distinct())
+        {
+            AddPath(volume);
         }
 
         foreach (string name in volumes.Select(static volume => volume.Name).Distinct())
@@ -84,16 +96,59 @@ internal sealed class VolumePlan(
         return [];
     }
 
-    private void Add(TranslatedVolume volume, SourceVolume original)
+    private bool Uses(string service, SourceVolume original)
     {
-        Labels labels = volume.Labels.With(ImportSource.Label, source.Id);
-        ImportedVolume copy = new(
-            original.Node.Id,
-            original.Directory,
-            nodes.Successors[original.Node.Id],
+        SourceContainer[] replicas = [.. source.ReplicasOf(service)];
+        return replicas.Length == 0 || replicas.Any(replica => replica.Mounts(original));
+    }
+
+    private void AddPath(TranslatedVolume volume)
+    {
+        string path = volume.Source;
+        int slash = path.LastIndexOf('/');
+        foreach (
+            IGrouping<string, string> users in volume.BindUses.GroupBy(
+                static use => use.NodeId,
+                static use => use.Service
+            )
+        )
+        {
+            ImportedVolume copy = volume.IsFile
+                ? CopyOf(volume, users.Key, path[..(slash + 1)]) with
+                {
+                    File = path[(slash + 1)..],
+                }
+                : CopyOf(volume, users.Key, path);
+            Add(copy, users);
+
+            SourceNode node = source.Nodes.First(node => node.Id == users.Key);
+            CheckOtherUsers(
+                $"{path} on {node.Name}",
+                container => container.Node.Id == node.Id && BindsAt(path, container).Any(),
+                container => BindsAt(path, container).Any(static mount => mount.IsWritable)
+            );
+        }
+    }
+
+    /// <summary>Returns the container's mounts of the path, of a part of it, or of a directory above it that is not the system's.</summary>
+    private IEnumerable<BindMount> BindsAt(string path, SourceContainer container) =>
+        from mount in container.BindMounts
+        let real = source.FindPath(container.Node, mount.Path)?.RealPath
+        where real is not null && !HostPaths.IsSystem(real)
+        where HostPaths.Contains(path, real) || HostPaths.Contains(real, path)
+        select mount;
+
+    private ImportedVolume CopyOf(TranslatedVolume volume, string nodeId, string directory) =>
+        new(
+            nodeId,
+            directory,
+            nodes.Successors[nodeId],
             volume.Name,
-            labels.Items
+            volume.Labels.With(ImportSource.Label, source.Id).Items
         );
+
+    private void Add(ImportedVolume copy, IEnumerable<string> users)
+    {
         if (_copies.Exists(other => other.Name == copy.Name && other.Node == copy.Node))
         {
             findings.Obstacles.Add(
@@ -114,33 +169,25 @@ internal sealed class VolumePlan(
         }
 
         _copies.Add(copy);
-        foreach (string service in volume.Services)
-        {
-            SourceContainer[] replicas = [.. source.ReplicasOf(service)];
-            if (replicas.Length == 0 || replicas.Any(replica => replica.Mounts(original)))
-            {
-                _places.Add((service, copy.Node));
-            }
-        }
+        _places.AddRange(users.Select(service => (service, copy.Node)));
     }
 
-    private void CheckOtherUsers(SourceVolume original)
+    private void CheckOtherUsers(string subject, Func<SourceContainer, bool> uses, Func<SourceContainer, bool> mayWrite)
     {
-        foreach (
-            SourceContainer other in source.Containers.Where(one =>
-                one.Mounts(original) && !services.Contains(one.Service)
-            )
-        )
+        foreach (SourceContainer other in source.Containers.Where(one => uses(one) && !services.Contains(one.Service)))
         {
-            string text =
-                $"volume {original.Name} on {original.Node.Name} is also used by {other.Service ?? other.Name}";
-            if (other.IsRunning)
+            string text = $"{subject} is also used by {other.Service ?? other.Name}";
+            if (!other.IsRunning)
+            {
+                findings.Differences.Add($"{text}, which is stopped and keeps the old data");
+            }
+            else if (mayWrite(other))
             {
                 findings.Obstacles.Add($"{text}, which would keep running: stop it, or import it too");
             }
             else
             {
-                findings.Differences.Add($"{text}, which is stopped and keeps the old data");
+                findings.Differences.Add($"{text}, which keeps reading the old data");
             }
         }
     }

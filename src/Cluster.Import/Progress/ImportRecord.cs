@@ -1,6 +1,8 @@
 using System.Text.Json.Serialization;
 using Cluster.Import.Source;
+using Cluster.Import.Translation;
 using Cluster.Model.Specs;
+using Cluster.Model.States;
 using Google.Protobuf;
 
 namespace Cluster.Import.Progress;
@@ -33,6 +35,19 @@ internal sealed record ImportRecord(
 
     public IReadOnlyList<ImportedVolume> Volumes { get; init; } = [];
 
+    // The journals of release 3f94be66 lack these two, and the deserializer then sets them to null.
+    public IReadOnlyList<ImportedFile> Files
+    {
+        get => field ?? [];
+        init;
+    }
+
+    public IReadOnlyList<RequiredPath> RequiredPaths
+    {
+        get => field ?? [];
+        init;
+    }
+
     /// <summary>See <see cref="ResumeRules.FactsOf"/>.</summary>
     public IReadOnlyList<string> Facts { get; init; } = [];
 
@@ -58,11 +73,38 @@ internal sealed record ImportedVolume(
     IReadOnlyDictionary<string, string> Labels
 )
 {
+    /// <summary>The name of the only file that is copied, or null for the whole directory.</summary>
+    public string? File { get; init; }
+
+    [JsonIgnore]
+    public string Path => File is null ? Directory : $"{Directory.TrimEnd('/')}/{File}";
+
     /// <summary>Tells later changes from those of the final copy.</summary>
     public long Mark { get; init; }
 
     public override string ToString() => $"volume {Name} on {Node}";
 }
+
+/// <summary>A secret or config that replaces a bind mount. Only a running task shows which node has the file.</summary>
+internal sealed record ImportedFile(string Stack, SecretKind Kind, string Name, string SourceNodeId, string Path)
+{
+    public static IEnumerable<ImportedFile> Of(TranslatedStack stack) =>
+        stack
+            .Files.Where(static file => file.NodeId.Length > 0)
+            .Select(file => new ImportedFile(
+                stack.Spec.Name,
+                file.Spec.Kind,
+                file.Spec.Name,
+                file.NodeId,
+                file.HostPath
+            ));
+
+    public TranslatedFile Translate(bool isStack) =>
+        new(FileSecrets.SpecOf(Kind, Name, isStack ? Stack : null), isStack, Path, SourceNodeId);
+}
+
+/// <summary>The source of a bind mount that is not copied, and a node of the cluster that must have it.</summary>
+internal sealed record RequiredPath(string Service, string Node, string Path);
 
 /// <summary>The new services of a stack, or one outside any stack.</summary>
 /// <param name="Message">A StackSpec of the API, without networks, secrets and configs.</param>

@@ -3,6 +3,11 @@ using System.Text;
 using Cluster.Import.Planning;
 using Cluster.Import.Source;
 using Cluster.Import.Translation;
+using Cluster.Model.Import;
+using Cluster.Model.Objects;
+using Cluster.Model.Specs;
+using Cluster.Model.States;
+using Cluster.Model.Volumes;
 
 namespace Cluster.Import.Progress;
 
@@ -13,7 +18,11 @@ internal static class ResumeRules
     /// Returns what a plan assumes about the old services. Stopping them only takes facts away, so a new fact means that
     /// the plan is outdated.
     /// </summary>
-    public static IEnumerable<string> FactsOf(SourceState source, IEnumerable<string> services)
+    public static IEnumerable<string> FactsOf(
+        SourceState source,
+        IEnumerable<string> services,
+        IReadOnlyList<ImportedVolume> copies
+    )
     {
         foreach (string name in services)
         {
@@ -35,6 +44,15 @@ internal static class ResumeRules
                 foreach (VolumeMount mount in container.IsRunning && container.IsTask ? container.VolumeMounts : [])
                 {
                     yield return $"{name} uses volume {mount.Volume} on {container.Node.Name}";
+                }
+
+                foreach (
+                    string path in container.IsRunning && container.IsTask
+                        ? CopiedBindsOf(container, source, copies)
+                        : []
+                )
+                {
+                    yield return $"{name} uses {path} on {container.Node.Name}";
                 }
             }
         }
@@ -75,9 +93,11 @@ internal static class ResumeRules
 
         foreach (ImportedVolume copy in record.Phase == ImportPhase.Preparing ? [] : record.Volumes)
         {
-            if (
-                !source.Volumes.Any(volume => volume.Node.Id == copy.SourceNodeId && volume.Directory == copy.Directory)
-            )
+            bool isVolume = source.Volumes.Any(volume =>
+                volume.Node.Id == copy.SourceNodeId && volume.Directory == copy.Directory
+            );
+            bool isPath = source.Paths.Any(path => path.Node.Id == copy.SourceNodeId && path.RealPath == copy.Path);
+            if (!isVolume && !isPath)
             {
                 return source.Nodes.FirstOrDefault(node => node.Id == copy.SourceNodeId)?.Failure
                     ?? $"the original of volume {copy.Name} has been removed from the source";
@@ -100,6 +120,27 @@ internal static class ResumeRules
         return !isBegun || target.NodeOf(copy)!.Claimed.Contains(copy.Name);
     }
 
+    /// <summary>Whether a replica of a new service has failed, and waits for its restart or gets none.</summary>
+    public static bool NeedsRetry(ServiceSpec service, IReadOnlyList<TaskRecord> tasks)
+    {
+        if (service.Mode.IsJob())
+        {
+            return false;
+        }
+
+        if (
+            tasks.Any(static task =>
+                task is { EndedBefore: > 0, DesiredState: <= TaskState.Running, Status.State: < TaskState.Starting }
+            )
+        )
+        {
+            return true;
+        }
+
+        // A one-shot service whose program has run could repeat half of its work.
+        return tasks.Count > 0 && tasks.All(static task => task.Status.State == TaskState.Rejected);
+    }
+
     /// <summary>The state of the stacks after a failure, and the ways out.</summary>
     public static string Advice(ImportRecord record) =>
         record.Phase switch
@@ -108,9 +149,22 @@ internal static class ResumeRules
             ImportPhase.Stopping =>
                 $"{record.Name} is DOWN: repeat the command to continue, or add --undo to start the old services again",
             ImportPhase.Undoing => $"{record.Name} may be DOWN: repeat the command with --undo",
+            ImportPhase.Imported => $"{record.Name} is unchanged in the cluster",
             _ =>
                 $"{record.Name} is DOWN until the new services run: repeat the command to continue, or add --undo to start the old services again",
         };
+
+    private static IEnumerable<string> CopiedBindsOf(
+        SourceContainer container,
+        SourceState source,
+        IReadOnlyList<ImportedVolume> copies
+    ) =>
+        container
+            .BindMounts.Select(mount => source.FindPath(container.Node, mount.Path)?.RealPath)
+            .OfType<string>()
+            .Where(path =>
+                copies.Any(copy => copy.Labels.ContainsKey(ImportedBind.Label) && HostPaths.Contains(copy.Path, path))
+            );
 
     private static string? FindRemoved(ImportRecord record, SourceState source) =>
         record.SwarmServices.FirstOrDefault(old => source.FindSwarmService(old.Name) is null)?.Name
@@ -118,7 +172,7 @@ internal static class ResumeRules
 
     private static string? FindChange(ImportRecord record, SourceState source, TargetState target)
     {
-        if (FactsOf(source, record.Services).Except(record.Facts).FirstOrDefault() is { } fact)
+        if (FactsOf(source, record.Services, record.Volumes).Except(record.Facts).FirstOrDefault() is { } fact)
         {
             return $"the source has changed since the plan (now {fact})";
         }

@@ -24,11 +24,23 @@ internal sealed record OldService(
     private const string PortsField = "Ports";
     private const string ReplicasField = "Replicas";
 
-    /// <summary>A global service cannot be scaled, so it gets a constraint that no node meets.</summary>
+    /// <summary>No node meets this constraint. A global service keeps it, because it cannot be scaled.</summary>
     private const string Nowhere = "node.id==stopped-by-cluster-import";
+
+    private const string UpdateField = "UpdateConfig";
+
+    /// <summary>Has the service's own update settings while it is halted.</summary>
+    private const string UpdateLabel = "cluster.import.update-config";
 
     /// <summary>Swarm ignores the case of a key, so the case tells these constraints from those of users.</summary>
     private const string PinPrefix = "NODE.ID!=";
+
+    /// <summary>The ids of the containers of its replicas. The journals of release 3f94be66 have none.</summary>
+    public IReadOnlyList<string> Containers
+    {
+        get => field ?? [];
+        init;
+    }
 
     /// <summary>Jobs and finished one-shot services are left as they are, because restoring them would run them again.</summary>
     public static bool NeedsStop(SourceState state, JsonObject service)
@@ -57,7 +69,10 @@ internal sealed record OldService(
             service.At("Endpoint.Ports")?.DeepClone().AsArray() ?? [],
             [.. withData.Select(static container => container.Node.Id).Distinct()],
             replicas is [var only] ? [.. AnonymousVolumesOf(service, only)] : []
-        );
+        )
+        {
+            Containers = [.. replicas.Select(static container => container.Id)],
+        };
     }
 
     public static IEnumerable<VolumeMount> AnonymousVolumesOf(JsonObject? service, SourceContainer container)
@@ -69,8 +84,40 @@ internal sealed record OldService(
         return container.VolumeMounts.ExceptBy(named, static mount => mount.Target);
     }
 
+    /// <summary>Whether the service is halted or stopped.</summary>
+    public static bool IsStopped(JsonObject? service) =>
+        ConstraintsOf(service.ObjectAt("Spec")).Contains(Nowhere)
+        || service.TextAt("Spec.Mode.Replicated.Replicas") == "0";
+
+    public static bool IsPlacedNowhere(JsonObject task) => task.TextsAt("Spec.Placement.Constraints").Contains(Nowhere);
+
+    /// <summary>Replaces all tasks at once by ones that cannot start. Unlike scaling down, that leaves their containers.</summary>
+    public void Halt(JsonObject spec)
+    {
+        if (spec.TextAt("Mode.Replicated.Replicas") == "0")
+        {
+            return;
+        }
+
+        SetConstraints(spec, ConstraintsOf(spec).Union([Nowhere]));
+        if (Replicas is not null && spec.MapAt("Labels").Get(UpdateLabel) is null)
+        {
+            spec["Labels"] ??= new JsonObject();
+            spec["Labels"]![UpdateLabel] = spec[UpdateField]?.ToJsonString() ?? "null";
+            spec[UpdateField] = new JsonObject
+            {
+                ["Parallelism"] = 0,
+                ["Order"] = "stop-first",
+                ["FailureAction"] = "continue",
+            };
+        }
+    }
+
+    /// <summary>Swarm deletes the containers that are not kept by now.</summary>
     public void Stop(JsonObject spec)
     {
+        RestoreUpdateSettings(spec);
+
         // Swarm keeps the ports of a service without tasks, and the cluster may need them on the same machines.
         spec["EndpointSpec"]?.AsObject().Remove(PortsField);
         if (Replicas is null)
@@ -80,6 +127,7 @@ internal sealed record OldService(
         else
         {
             spec["Mode"]!["Replicated"]![ReplicasField] = 0;
+            SetConstraints(spec, ConstraintsOf(spec).Except([Nowhere]));
         }
     }
 
@@ -87,8 +135,10 @@ internal sealed record OldService(
     /// Swarm would start a task on any node, with an empty volume, so the service is pinned to the nodes with its data
     /// until <see cref="Unpin"/>.
     /// </summary>
-    public void Restore(JsonObject spec, IEnumerable<string> nodeIds)
+    /// <param name="files">The image with the files that its task had, or null.</param>
+    public void Restore(JsonObject spec, IEnumerable<string> nodeIds, TaskImage? files = null)
     {
+        RestoreUpdateSettings(spec);
         if (Ports.Count > 0 && spec.ObjectsAt("EndpointSpec.Ports").Length == 0)
         {
             spec["EndpointSpec"] ??= new JsonObject();
@@ -98,14 +148,15 @@ internal sealed record OldService(
         if (ConstraintsOf(spec).Contains(Nowhere))
         {
             SetConstraints(spec, ConstraintsOf(spec).Except([Nowhere]));
-            MountAnonymousVolumes(spec);
+            ReturnData(spec, files);
         }
         else if (spec.TextAt("Mode.Replicated.Replicas") == "0")
         {
             spec["Mode"]!["Replicated"]![ReplicasField] = Replicas;
-            IEnumerable<string> avoided = DataNodes.Count > 0 ? nodeIds.Except(DataNodes) : [];
+            IReadOnlyList<string> wanted = files is null ? DataNodes : [files.NodeId];
+            IEnumerable<string> avoided = wanted.Count > 0 ? nodeIds.Except(wanted) : [];
             SetConstraints(spec, ConstraintsOf(spec).Union(avoided.Select(static node => PinPrefix + node)));
-            MountAnonymousVolumes(spec);
+            ReturnData(spec, files);
         }
     }
 
@@ -116,9 +167,31 @@ internal sealed record OldService(
             ConstraintsOf(spec).Where(static text => !text.StartsWith(PinPrefix, StringComparison.Ordinal))
         );
 
-    private void MountAnonymousVolumes(JsonObject spec)
+    private static void RestoreUpdateSettings(JsonObject spec)
+    {
+        if (!spec.ObjectAt("Labels").Remove(UpdateLabel, out JsonNode? saved))
+        {
+            return;
+        }
+
+        if (JsonNode.Parse($"{saved}") is { } settings)
+        {
+            spec[UpdateField] = settings;
+        }
+        else
+        {
+            spec.Remove(UpdateField);
+        }
+    }
+
+    private void ReturnData(JsonObject spec, TaskImage? files)
     {
         JsonNode container = spec.At("TaskTemplate.ContainerSpec")!;
+        if (files is not null)
+        {
+            container["Image"] = files.Id;
+        }
+
         foreach (VolumeMount volume in AnonymousVolumes)
         {
             JsonNode? mount = container.ObjectsAt("Mounts").FirstOrDefault(one => TargetOf(one) == volume.Target);
@@ -148,3 +221,6 @@ internal sealed record OldService(
         }
     }
 }
+
+/// <summary>An image that was made of a task's container, and that only one node has.</summary>
+internal sealed record TaskImage(string NodeId, string Id);

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Cluster.Client.Ssh;
 using Cluster.Import.Translation;
 
@@ -11,12 +10,20 @@ internal sealed class SourceReader(SourceHosts hosts)
 
     public async Task<SourceState> ReadAsync(CancellationToken ct)
     {
+        JsonObject[] services = await ListOfSwarmAsync("services", ct);
         List<SourceContainer> containers = [];
+        List<SourceContainer> kept = [];
+        List<SourcePath> paths = [];
         List<SourceVolume> volumes = [];
         List<JsonObject> volumeObjects = [];
         foreach (SourceNode node in hosts.Reachable)
         {
-            containers.AddRange(await ReadContainersAsync(node, ct));
+            SourceContainer[] all = [.. await ReadContainersAsync(node, ct)];
+            containers.AddRange(all.Where(static container => !container.IsKept));
+            kept.AddRange(all.Where(static container => container.IsKept));
+            paths.AddRange(
+                await SourcePath.ReadAsync(hosts.On(node.Id).Shell, node, [.. BindSourcesOf(services, all)], ct)
+            );
             foreach (JsonObject volume in (await hosts.On(node.Id).FindAsync("volumes", ct)).ObjectsAt("Volumes"))
             {
                 volumeObjects.Add(volume);
@@ -24,7 +31,6 @@ internal sealed class SourceReader(SourceHosts hosts)
             }
         }
 
-        JsonObject[] services = await ListOfSwarmAsync("services", ct);
         DockerObjects objects = new()
         {
             Services = services,
@@ -37,7 +43,13 @@ internal sealed class SourceReader(SourceHosts hosts)
             AddressPools = Main.Info.TextsAt("Swarm.Cluster.DefaultAddrPool"),
         };
         string id = Main.IsManager ? Main.Info.TextAt("Swarm.Cluster.ID") : hosts.MainId;
-        return new SourceState(id, hosts.Nodes, objects) { Containers = containers, Volumes = volumes };
+        return new SourceState(id, hosts.Nodes, objects)
+        {
+            Containers = containers,
+            KeptContainers = kept,
+            Volumes = volumes,
+            Paths = paths,
+        };
     }
 
     public async Task<IReadOnlyList<TranslatedStack>> TranslateAsync(SourceState state, CancellationToken ct)
@@ -53,10 +65,22 @@ internal sealed class SourceReader(SourceHosts hosts)
         {
             Containers = containers,
             Images = await InspectAsync(Main, images.Select(static id => $"images/{id}/json"), ct),
-            HostFiles = await ReadHostFilesAsync([.. ComposeTranslator.BindSources(containers).Distinct()], ct),
+            HostFiles = state
+                .Paths.Where(path => path.Node.Id == hosts.MainId && path.File is not null)
+                .ToDictionary(static path => path.Path, static path => path.File!),
         };
-        return [.. SwarmTranslator.Translate(state.Objects), .. ComposeTranslator.Translate(projects)];
+        DockerObjects swarm = state.Objects with { WrittenVolumes = await FindWrittenVolumesAsync(state, ct) };
+        return [.. SwarmTranslator.Translate(swarm), .. ComposeTranslator.Translate(projects)];
     }
+
+    private static IEnumerable<string> BindSourcesOf(JsonObject[] services, SourceContainer[] containers) =>
+        services
+            .SelectMany(static service => service.ObjectsAt("Spec.TaskTemplate.ContainerSpec.Mounts"))
+            .Where(static mount => mount.TextAt("Type") is "bind" or "")
+            .Select(static mount => mount.TextAt("Source"))
+            .Concat(containers.SelectMany(static container => container.BindMounts).Select(static mount => mount.Path))
+            .Where(static path => path.StartsWith('/'))
+            .Distinct();
 
     private async Task<JsonObject[]> ListOfSwarmAsync(string kind, CancellationToken ct) =>
         Main.IsManager ? await Main.ListAsync(kind, ct) : [];
@@ -111,25 +135,33 @@ internal sealed class SourceReader(SourceHosts hosts)
         return objects;
     }
 
-    private async Task<Dictionary<string, HostFile>> ReadHostFilesAsync(string[] paths, CancellationToken ct)
+    /// <summary>Docker writes a container's hostname file when it starts it, after filling its volumes from the image.</summary>
+    private async Task<HashSet<string>> FindWrittenVolumesAsync(SourceState state, CancellationToken ct)
     {
-        string script = $"""
-            for path in {string.Join(' ', paths.Select(ShellText.Quote))}; do
-                if [ -f "$path" ]; then stat -L -c '%s %u %g %a' "$path" || exit; else echo none; fi
-            done
-            """;
-        string lines = await Main.Shell.RunAsync("inspecting bind mounts", script, Privilege.Root, ct);
-        return paths
-            .Zip(ShellText.Lines(lines))
-            .Where(static file => file.Second != "none")
-            .ToDictionary(static file => file.First, static file => ParseStat(file.Second.Split(' ')));
-    }
+        HashSet<string> written = [];
+        foreach (IGrouping<string, SourceVolume> volumes in state.Volumes.GroupBy(static volume => volume.Node.Id))
+        {
+            string[] checks =
+            [
+                .. from volume in volumes
+                where VolumeTranslator.IsAnonymous(volume.Name)
+                from task in state.Containers
+                where task is { IsTask: true, IsRunning: true } && task.Mounts(volume)
+                select $"check {volume.Name} {ShellText.Quote(volume.Directory)} {ShellText.Quote(task.Json.TextAt("HostnamePath"))}",
+            ];
+            if (checks.Length > 0)
+            {
+                string script = $$"""
+                    check() { if [ ! -e "$3" ] || find "$2" -type f -newer "$3" 2>/dev/null | grep -q .; then echo "$1"; fi; }
+                    {{string.Join('\n', checks)}}
+                    """;
+                HostShell shell = hosts.On(volumes.Key).Shell;
+                written.UnionWith(
+                    ShellText.Lines(await shell.RunAsync("inspecting anonymous volumes", script, Privilege.Root, ct))
+                );
+            }
+        }
 
-    private static HostFile ParseStat(string[] fields) =>
-        new(
-            Size: long.Parse(fields[0], CultureInfo.InvariantCulture),
-            Uid: (int)uint.Parse(fields[1], CultureInfo.InvariantCulture),
-            Gid: (int)uint.Parse(fields[2], CultureInfo.InvariantCulture),
-            Mode: Convert.ToInt32(fields[3], fromBase: 8)
-        );
+        return written;
+    }
 }

@@ -34,7 +34,8 @@ internal sealed class SourceSecrets(SourceHosts hosts, SourceState state, Pollin
         string name = file.Spec.Name;
         if (file.HostPath.Length > 0)
         {
-            return await ReadFileAsync(hosts.Main.Shell, name, file.HostPath, ct);
+            DockerClient holderOfFile = file.NodeId.Length > 0 ? hosts.On(file.NodeId) : hosts.Main;
+            return await ReadFileAsync(holderOfFile.Shell, name, file.HostPath, ct);
         }
 
         if (file.Spec.Kind == SecretKind.Config)

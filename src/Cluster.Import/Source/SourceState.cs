@@ -9,7 +9,16 @@ internal sealed record SourceState(string Id, IReadOnlyList<SourceNode> Nodes, D
 {
     public IReadOnlyList<SourceContainer> Containers { get; init; } = [];
 
+    /// <summary>The containers that imports have taken away from Swarm. They are not among <see cref="Containers"/>.</summary>
+    public IReadOnlyList<SourceContainer> KeptContainers { get; init; } = [];
+
     public IReadOnlyList<SourceVolume> Volumes { get; init; } = [];
+
+    /// <summary>The sources of bind mounts. Those of Swarm services are looked up on all nodes.</summary>
+    public IReadOnlyList<SourcePath> Paths { get; init; } = [];
+
+    public SourcePath? FindPath(SourceNode node, string path) =>
+        Paths.FirstOrDefault(found => found.Node.Id == node.Id && found.Path.TrimEnd('/') == path.TrimEnd('/'));
 
     /// <summary>Returns null for a service of Compose.</summary>
     public JsonObject? FindSwarmService(string name) =>
@@ -32,7 +41,8 @@ internal sealed record SourceState(string Id, IReadOnlyList<SourceNode> Nodes, D
             .DistinctBy(static container => container.Replica);
 
     public bool Runs(string service) =>
-        ContainersOf(service).Any(static container => container.IsRunning) || RunningTasksOf(service).Any();
+        Containers.Concat(KeptContainers).Any(container => container.Service == service && container.IsRunning)
+        || RunningTasksOf(service).Any();
 }
 
 /// <summary>A node of the Swarm, or the Compose host.</summary>
@@ -57,8 +67,11 @@ internal sealed record SourceVolume(SourceNode Node, string Name, string Directo
 /// <param name="Service">Null if it belongs to no service that can be imported.</param>
 internal sealed record SourceContainer(SourceNode Node, string? Service, JsonObject Json)
 {
-    /// <summary>Marks a container that never runs, and exists only so that Docker keeps its volumes.</summary>
+    /// <summary>Marks the containers with which release 3f94be66 has kept anonymous volumes. They never run.</summary>
     public const string KeeperLabel = "cluster.import.keeps";
+
+    /// <summary>An import puts this before the name of a task's container.</summary>
+    public const string KeptPrefix = "cluster-import-kept-";
 
     public string Id => Json.TextAt("Id");
 
@@ -68,6 +81,8 @@ internal sealed record SourceContainer(SourceNode Node, string? Service, JsonObj
 
     public bool IsTask => Json.MapAt("Config.Labels").Get(SwarmService.ContainerLabel) is not null;
 
+    public bool IsKept => IsTask && Name.StartsWith(KeptPrefix, StringComparison.Ordinal);
+
     /// <summary>Swarm names a container SERVICE.SLOT.TASK.</summary>
     public string Replica => IsTask ? Path.GetFileNameWithoutExtension(Name) : Name;
 
@@ -76,8 +91,15 @@ internal sealed record SourceContainer(SourceNode Node, string? Service, JsonObj
             .Where(static mount => mount.TextAt("Type") == "volume")
             .Select(static mount => new VolumeMount(mount.TextAt("Name"), mount.TextAt("Destination")));
 
+    public IEnumerable<BindMount> BindMounts =>
+        Json.ObjectsAt("Mounts")
+            .Where(static mount => mount.TextAt("Type") == "bind")
+            .Select(static mount => new BindMount(mount.TextAt("Source"), IsWritable: mount.IsSet("RW")));
+
     public bool Mounts(SourceVolume volume) =>
         Node.Id == volume.Node.Id && VolumeMounts.Any(mount => mount.Volume == volume.Name);
 }
 
 internal sealed record VolumeMount(string Volume, string Target);
+
+internal sealed record BindMount(string Path, bool IsWritable);

@@ -7,25 +7,26 @@ using Cluster.Model.States;
 namespace Cluster.Import.Steps;
 
 /// <summary>Takes stacks that move together through the steps of an import.</summary>
-internal sealed class ImportRun(ImportSession session, ImportRecord record)
+internal sealed class ImportRun(ImportSession session, ImportRecord record, string sourceId)
 {
     private ImportRecord _record = record;
 
     public Task StartAsync(ImportPlan plan, CancellationToken ct) =>
-        WithAdviceAsync(async () =>
+        RunAsync(async mark =>
         {
             VolumeTransfer volumes = new(session, _record.Volumes);
-            await PrepareAsync(plan, volumes, ct);
+            await PrepareAsync(plan, volumes, mark, ct);
             await CopyLiveAsync(volumes, ct);
-            await StopAndCopyAsync(volumes, ct);
+            await StopAndCopyAsync(volumes, mark, ct);
             await StartNewServicesAsync(ct);
         });
 
     /// <summary>Continues an import that was interrupted after its preparation.</summary>
     public Task ResumeAsync(CancellationToken ct) =>
-        WithAdviceAsync(async () =>
+        RunAsync(async mark =>
         {
             (SourceState source, TargetState target) = await ReadUnchangedAsync(ct);
+            await mark.ShowAsync(_record.Phase, ct);
             await RecreateObjectsAsync(source, target, ct);
             if (_record.Phase == ImportPhase.Stopping)
             {
@@ -36,13 +37,14 @@ internal sealed class ImportRun(ImportSession session, ImportRecord record)
                     await CopyLiveAsync(volumes, ct);
                 }
 
-                await StopAndCopyAsync(volumes, ct);
+                await StopAndCopyAsync(volumes, mark, ct);
             }
 
+            await new NewServices(session, _record).RetryAsync(ct);
             await StartNewServicesAsync(ct);
         });
 
-    private async Task PrepareAsync(ImportPlan plan, VolumeTransfer volumes, CancellationToken ct)
+    private async Task PrepareAsync(ImportPlan plan, VolumeTransfer volumes, StatusMark mark, CancellationToken ct)
     {
         (SourceState source, TargetState target) = await ReadUnchangedAsync(ct);
         await JournalMarker.CreateAsync(session.Hosts.Main, ct);
@@ -51,6 +53,7 @@ internal sealed class ImportRun(ImportSession session, ImportRecord record)
         );
         await volumes.KeepReplacedDataAsync(target, [.. interrupted.SelectMany(static one => one.Volumes)], ct);
         await SaveAsync(_record, ct);
+        await mark.ShowAsync(ImportPhase.Preparing, ct);
 
         ObjectTransfer objects = new(
             session.Daemon,
@@ -68,8 +71,19 @@ internal sealed class ImportRun(ImportSession session, ImportRecord record)
         await objects.CreateFilesAsync(SecretKind.Secret, ct);
         await BeginAsync("copying images");
         _record = _record with { Deployments = await new ImageTransfer(session, plan).RunAsync(ct) };
+        await CheckTargetAsync(target, ct);
+    }
 
-        // Stacks that this command has imported since the plan may have taken a port.
+    /// <summary>Repeats the plan's checks of the cluster. Since then, a port may have been taken or a path removed.</summary>
+    private async Task CheckTargetAsync(TargetState target, CancellationToken ct)
+    {
+        Findings findings = new();
+        await TargetPaths.CheckAsync(session.Daemon, target, _record.RequiredPaths, findings, ct);
+        if (findings.Obstacles is [var obstacle, ..])
+        {
+            throw new CliException(obstacle);
+        }
+
         foreach (Deployment deployment in _record.Deployments.Where(static one => one.IsStack))
         {
             await NewServices.DeployAsync(session.Daemon, deployment.ToSpec(), isDryRun: true, ct);
@@ -86,7 +100,12 @@ internal sealed class ImportRun(ImportSession session, ImportRecord record)
                 .Select(stack =>
                     stack with
                     {
-                        Files = [.. stack.Files.Where(file => !target.HasFrom(source.Id, file.Spec))],
+                        Files =
+                        [
+                            .. stack
+                                .Files.Concat(ReplacedBindsOf(stack))
+                                .Where(file => !target.HasFrom(source.Id, file.Spec)),
+                        ],
                     }
                 ),
         ];
@@ -96,7 +115,13 @@ internal sealed class ImportRun(ImportSession session, ImportRecord record)
         }
 
         NodeMap nodes = new(source, target, [], session.Options.Successors, _record.Successors);
-        ImportPlan plan = new(unstarted, source, target, nodes, session.Options.AcceptedBinds);
+        ImportPlan plan = new(
+            unstarted,
+            source,
+            target,
+            nodes,
+            new BindSources(source, nodes, session.Options.AcceptedBinds)
+        );
         ObjectTransfer objects = new(
             session.Daemon,
             plan,
@@ -115,6 +140,9 @@ internal sealed class ImportRun(ImportSession session, ImportRecord record)
         await objects.CreateFilesAsync(SecretKind.Secret, ct);
     }
 
+    private IEnumerable<TranslatedFile> ReplacedBindsOf(TranslatedStack stack) =>
+        _record.Files.Where(file => file.Stack == stack.Spec.Name).Select(file => file.Translate(stack.IsStack));
+
     private async Task CopyLiveAsync(VolumeTransfer volumes, CancellationToken ct)
     {
         await BeginAsync("copying volumes");
@@ -122,8 +150,12 @@ internal sealed class ImportRun(ImportSession session, ImportRecord record)
         await new NewServices(session, _record).WaitForVolumesAsync(ct);
     }
 
-    private async Task StopAndCopyAsync(VolumeTransfer volumes, CancellationToken ct)
+    private async Task StopAndCopyAsync(VolumeTransfer volumes, StatusMark mark, CancellationToken ct)
     {
+        await CheckTargetAsync(await TargetState.ReadAsync(session.Daemon, ct), ct);
+        await mark.ShowAsync(ImportPhase.Stopping, ct);
+
+        // Last of all, so that the stop knows the current containers.
         (SourceState source, _) = await ReadUnchangedAsync(ct);
 
         // A resume stores its record again, which proves that it still has the lock.
@@ -204,14 +236,17 @@ internal sealed class ImportRun(ImportSession session, ImportRecord record)
 
     private Task BeginAsync(string step) => session.PrintAsync($"{_record.Name}: {step}");
 
-    private async Task WithAdviceAsync(Func<Task> runAsync)
+    private async Task RunAsync(Func<StatusMark, Task> stepsAsync)
     {
+        await using StatusMark mark = new(session, _record, sourceId);
         try
         {
-            await runAsync();
+            await stepsAsync(mark);
+            await mark.RemoveAsync();
         }
         catch (Exception e) when (ErrorText.Describe(e) is { } failure)
         {
+            mark.Correct(_record.Phase);
             throw new CliException($"{failure}; {ResumeRules.Advice(_record)}");
         }
     }

@@ -79,6 +79,26 @@ internal sealed class NewServices(ImportSession session, ImportRecord record)
         }
     }
 
+    /// <summary>Replaces the tasks that an earlier run has left failing, whose restart delay may have grown to minutes.</summary>
+    public async Task RetryAsync(CancellationToken ct)
+    {
+        foreach (Service service in await ListAsync(ct))
+        {
+            if (ResumeRules.NeedsRetry(service.Spec.ToModel(), await _daemon.ListTasksAsync(service.Id, "", ct)))
+            {
+                await session.PrintAsync(
+                    $"  service {service.Spec.Name} has failed, and is restarted without its delay"
+                );
+                await ServiceChange.UpdateAsync(
+                    _daemon,
+                    service.Id,
+                    static spec => spec with { ForceUpdate = spec.ForceUpdate + 1 },
+                    ct
+                );
+            }
+        }
+    }
+
     public async Task WaitAsync(CancellationToken ct)
     {
         Service[] services = await ListAsync(ct);

@@ -16,49 +16,40 @@ internal sealed class OldServices(SourceHosts hosts, ImportRecord record, Pollin
     private DockerClient Main => hosts.Main;
 
     /// <summary>Returns when their containers have exited on all nodes.</summary>
-    public async Task StopAsync(SourceState state, CancellationToken ct)
-    {
-        await KeepAnonymousVolumesAsync(state, ct);
-        foreach (OldService service in record.SwarmServices)
-        {
-            await UpdateAsync(service, service.Stop, ct);
-        }
+    public Task StopAsync(SourceState state, CancellationToken ct) => StopAsync(state, needsAllNodes: true, ct);
 
-        await StopContainersAsync(ct);
-        await polling.UntilAsync(() => FindRunningAsync(ct), ct);
+    /// <summary>Finishes the stop of those Swarm services for which it has begun, so that their containers are kept.</summary>
+    public async Task CompleteStopAsync(SourceState state, CancellationToken ct)
+    {
+        OldService[] begun =
+        [
+            .. record.SwarmServices.Where(service => OldService.IsStopped(state.FindSwarmService(service.Name))),
+        ];
+        if (record.StartedAt is null && begun.Length > 0)
+        {
+            string[] names = [.. begun.Select(static service => service.Name)];
+            ImportRecord part = record with { Services = names, SwarmServices = begun, Containers = [] };
+            await new OldServices(hosts, part, polling).StopAsync(state, needsAllNodes: false, ct);
+        }
     }
 
     /// <summary>Says what runs or is about to, or returns null.</summary>
-    public async Task<string?> FindRunningAsync(CancellationToken ct)
-    {
-        foreach (
-            JsonObject task in await Main.ListTasksAsync([.. record.SwarmServices.Select(static one => one.Name)], ct)
-        )
-        {
-            if (task.TextAt("DesiredState") is "ready" or "running")
-            {
-                return $"Swarm wants to run task {task.TextAt("ID")}";
-            }
-
-            string? failure = hosts.Nodes.FirstOrDefault(node => node.Id == task.TextAt("NodeID"))?.Failure;
-            if (failure is not null && task.TextAt("Status.State") == "running")
-            {
-                return $"an old task may be running, and {failure}";
-            }
-        }
-
-        string?[] running = await Task.WhenAll(hosts.Reachable.Select(node => FindRunningOnAsync(node, ct)));
-        return running.OfType<string>().FirstOrDefault();
-    }
+    public Task<string?> FindRunningAsync(CancellationToken ct) => FindRunningAsync(needsAllNodes: true, ct);
 
     /// <summary>Returns when all that ran before runs again.</summary>
-    public async Task StartAsync(CancellationToken ct)
+    /// <param name="files">The images with the files of tasks, by the name of the service.</param>
+    public async Task StartAsync(IReadOnlyDictionary<string, TaskImage> files, CancellationToken ct)
     {
         foreach (OldService service in record.SwarmServices)
         {
             // Swarm would start a second task on the volume of one that is still stopping.
             await polling.UntilAsync(() => FindStoppingTaskAsync(service, ct), ct);
-            await UpdateAsync(service, spec => service.Restore(spec, hosts.Nodes.Select(static node => node.Id)), ct);
+            IEnumerable<string> nodeIds = hosts.Nodes.Select(static node => node.Id);
+            await UpdateAsync(
+                service,
+                spec => service.Restore(spec, nodeIds, files.GetValueOrDefault(service.Name)),
+                ct
+            );
         }
 
         if (record.StartedAt is null)
@@ -83,6 +74,54 @@ internal sealed class OldServices(SourceHosts hosts, ImportRecord record, Pollin
             await polling.UntilAsync(() => FindMissingTasksAsync(service, ct), ct);
             await UpdateAsync(service, OldService.Unpin, ct);
         }
+    }
+
+    /// <param name="needsAllNodes">Whether a task on a node that cannot be reached counts as running.</param>
+    private async Task StopAsync(SourceState state, bool needsAllNodes, CancellationToken ct)
+    {
+        if (record.SwarmServices.Count > 0)
+        {
+            await TaskContainers.ExtendHistoryAsync(Main, ct);
+        }
+
+        foreach (OldService service in record.SwarmServices)
+        {
+            await UpdateAsync(service, service.Halt, ct);
+        }
+
+        await StopContainersAsync(ct);
+        await polling.UntilAsync(() => FindRunningAsync(needsAllNodes, ct), ct);
+        foreach (OldService service in record.SwarmServices)
+        {
+            foreach (SourceContainer task in state.ContainersOf(service.Name).Where(static one => one.IsTask))
+            {
+                await TaskContainers.KeepAsync(hosts.On(task.Node.Id), task, ct);
+            }
+
+            await UpdateAsync(service, service.Stop, ct);
+        }
+    }
+
+    private async Task<string?> FindRunningAsync(bool needsAllNodes, CancellationToken ct)
+    {
+        foreach (
+            JsonObject task in await Main.ListTasksAsync([.. record.SwarmServices.Select(static one => one.Name)], ct)
+        )
+        {
+            if (task.TextAt("DesiredState") is "ready" or "running" && !OldService.IsPlacedNowhere(task))
+            {
+                return $"Swarm wants to run task {task.TextAt("ID")}";
+            }
+
+            string? failure = hosts.Nodes.FirstOrDefault(node => node.Id == task.TextAt("NodeID"))?.Failure;
+            if (needsAllNodes && failure is not null && task.TextAt("Status.State") == "running")
+            {
+                return $"an old task may be running, and {failure}";
+            }
+        }
+
+        string?[] running = await Task.WhenAll(hosts.Reachable.Select(node => FindRunningOnAsync(node, ct)));
+        return running.OfType<string>().FirstOrDefault();
     }
 
     private async Task StopContainersAsync(CancellationToken ct)
@@ -111,37 +150,6 @@ internal sealed class OldServices(SourceHosts hosts, ImportRecord record, Pollin
                 task.TextAt("DesiredState") != "running" && task.TextAt("Status.State") is "starting" or "running"
             );
         return isStopping ? $"an old task of {service.Name} is still stopping" : null;
-    }
-
-    /// <summary>Swarm deletes a task's anonymous volumes with its container, unless another container has them.</summary>
-    private async Task KeepAnonymousVolumesAsync(SourceState state, CancellationToken ct)
-    {
-        IEnumerable<SourceContainer> owners = record
-            .SwarmServices.SelectMany(service => state.ContainersOf(service.Name))
-            .Where(container =>
-                OldService.AnonymousVolumesOf(state.FindSwarmService(container.Service!), container).Any()
-            );
-        foreach (SourceContainer owner in owners)
-        {
-            DockerClient docker = hosts.On(owner.Node.Id);
-            string name = $"cluster-import-{owner.Name}";
-
-            // By name: Docker does not count a volume as used by a container that only has it through VolumesFrom.
-            IEnumerable<string> mounts = owner.VolumeMounts.Select(static mount =>
-                $"{mount.Volume}:{mount.Target}:nocopy"
-            );
-            JsonObject keeper = new()
-            {
-                ["Image"] = owner.Json.TextAt("Image"),
-                ["Entrypoint"] = JsonText.Of(["/never-started"]),
-                ["Labels"] = new JsonObject { [SourceContainer.KeeperLabel] = owner.Service },
-                ["HostConfig"] = new JsonObject { ["Binds"] = JsonText.Of(mounts), ["NetworkMode"] = "none" },
-            };
-            if (await docker.FindAsync($"containers/{name}/json", ct) is null)
-            {
-                await docker.PostAsync($"containers/create?name={name}", keeper, ct);
-            }
-        }
     }
 
     private async Task<string?> FindRunningOnAsync(SourceNode node, CancellationToken ct)

@@ -7,14 +7,16 @@ using Cluster.Import.Source;
 namespace Cluster.Import.Steps;
 
 /// <summary>Undoes an import from any phase. It calls the cluster only if the new services may have started.</summary>
-internal sealed class UndoRun(ImportSession session, ImportRecord record)
+internal sealed class UndoRun(ImportSession session, ImportRecord record, SourceState source)
 {
+    private readonly ReturnedFiles _files = new(session, record, source);
+
     /// <summary>Why the new services cannot be stopped, or null.</summary>
     private string? _clusterFailure;
 
     /// <summary>Prints what the undo would do, and which writes the old services lack.</summary>
     /// <exception cref="CliException">It cannot succeed.</exception>
-    public async Task PlanAsync(SourceState source, CancellationToken ct)
+    public async Task PlanAsync(CancellationToken ct)
     {
         if (ResumeRules.FindUndoObstacle(record, source) is { } obstacle)
         {
@@ -25,7 +27,7 @@ internal sealed class UndoRun(ImportSession session, ImportRecord record)
         {
             await session.PrintAsync(
                 $"undo {record.Name}",
-                "the new services never started, so the old ones lack no writes"
+                ["the new services never started, so the old ones lack no writes", .. await _files.PlanAsync(ct)]
             );
             return;
         }
@@ -47,6 +49,7 @@ internal sealed class UndoRun(ImportSession session, ImportRecord record)
             lines.Add($"{copy}: {await DescribeChangesAsync(copy, ct)}");
         }
 
+        lines.AddRange(await _files.PlanAsync(ct));
         lines.Add(
             _clusterFailure is null
                 ? "the new services are removed, with the networks, secrets and configs of their stack; their volumes stay"
@@ -57,9 +60,10 @@ internal sealed class UndoRun(ImportSession session, ImportRecord record)
 
     public async Task RunAsync(CancellationToken ct)
     {
+        await using StatusMark mark = new(session, record, source.Id);
         if (record.Phase != ImportPhase.Preparing)
         {
-            await SwitchBackAsync(ct);
+            await SwitchBackAsync(mark, ct);
         }
 
         if (_clusterFailure is not null)
@@ -75,15 +79,23 @@ internal sealed class UndoRun(ImportSession session, ImportRecord record)
             await JournalMarker.RemoveAsync(session.Hosts.Main, ct);
         }
 
+        await mark.RemoveAsync();
         await session.PrintAsync($"{record.Name}: undone");
     }
 
-    private async Task SwitchBackAsync(CancellationToken ct)
+    private async Task SwitchBackAsync(StatusMark mark, CancellationToken ct)
     {
-        ImportRecord undoing = record with { Phase = ImportPhase.Undoing };
-        await session.Journal.SaveAsync(undoing, ct);
+        ImportRecord current = record;
         try
         {
+            // The new services keep running, and the import can be resumed, if the files cannot be saved.
+            OldServices old = new(session.Hosts, record, session.Polling);
+            await old.CompleteStopAsync(source, ct);
+            Dictionary<string, TaskImage> files = await _files.SaveAsync(ct);
+
+            current = record with { Phase = ImportPhase.Undoing };
+            await session.Journal.SaveAsync(current, ct);
+            mark.KeepShowing(ImportPhase.Undoing);
             if (record.StartedAt is not null && _clusterFailure is null)
             {
                 await session.PrintAsync($"{record.Name}: stopping the new services");
@@ -91,11 +103,11 @@ internal sealed class UndoRun(ImportSession session, ImportRecord record)
             }
 
             await session.PrintAsync($"{record.Name}: starting the old services");
-            await new OldServices(session.Hosts, record, session.Polling).StartAsync(ct);
+            await old.StartAsync(files, ct);
         }
         catch (Exception e) when (ErrorText.Describe(e) is { } failure)
         {
-            throw new CliException($"{failure}; {ResumeRules.Advice(undoing)}");
+            throw new CliException($"{failure}; {ResumeRules.Advice(current)}");
         }
     }
 

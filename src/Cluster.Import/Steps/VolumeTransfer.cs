@@ -32,6 +32,7 @@ internal sealed class VolumeTransfer(ImportSession session, IReadOnlyList<Import
         )
         {
             Labels = Model.Specs.Labels.From(copy.Labels),
+            File = copy.File,
             Progress = Show,
         };
 

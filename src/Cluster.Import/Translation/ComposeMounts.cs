@@ -1,5 +1,4 @@
 using Cluster.DockerFormat.Reading;
-using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 using Cluster.Model.Validation;
@@ -17,11 +16,7 @@ internal sealed class ComposeMounts(
     Remarks remarks
 )
 {
-    private const string SecretDirectory = "/run/secrets/";
-    private const int ReadAndExecuteBits = 0b101_101_101;
-
-    /// <summary>Leaves room for a number that makes the name unique.</summary>
-    private const int MaxNameLength = TextRules.MaxObjectName - 5;
+    private readonly FileSecrets _secrets = new(stack.Name, isStack: true, stack.Files, takenNames: []);
 
     public ContainerSpec Apply(ContainerSpec container)
     {
@@ -35,7 +30,7 @@ internal sealed class ComposeMounts(
             }
             else if (FileToStore(mount) is { } file)
             {
-                files.Add(Store(mount, file));
+                files.Add(_secrets.Store(mount, file, nodeId: "", remarks));
             }
             else
             {
@@ -111,7 +106,7 @@ internal sealed class ComposeMounts(
 
         string directory = containers[0].Label(ComposeLabels.Directory);
         bool isInProject = directory.Length > 0 && mount.Source.StartsWith(directory + "/", StringComparison.Ordinal);
-        if (!isInProject && !IsInSecretDirectory(mount))
+        if (!isInProject && !FileSecrets.IsInSecretDirectory(mount))
         {
             return null;
         }
@@ -120,51 +115,4 @@ internal sealed class ComposeMounts(
             ? file
             : null;
     }
-
-    private SecretReference Store(Mount mount, HostFile file)
-    {
-        // A container does not show whether a file is confidential, and any user can read a config. A secret cannot be empty.
-        SecretKind kind = file.Size > 0 ? SecretKind.Secret : SecretKind.Config;
-        string name = NameOf(mount);
-        SecretSpec spec = new()
-        {
-            Kind = kind,
-            Name = name,
-            Labels = Labels.Empty.With(StackRecord.Label, stack.Name),
-            Content = [],
-        };
-        stack.Files.Add(new TranslatedFile(spec, IsMember: true, mount.Source));
-        remarks.Note(
-            $"{mount.Source} becomes the {SecretReferenceSyntax.Name(kind)} {name}: later changes to the file have no effect"
-        );
-
-        string target =
-            kind == SecretKind.Secret && IsInSecretDirectory(mount)
-                ? mount.Target[SecretDirectory.Length..]
-                : mount.Target;
-        return new SecretReference(kind, name, default, target, file.Uid, file.Gid, file.Mode & ReadAndExecuteBits);
-    }
-
-    /// <summary>By default, the last part of the target is the secret's key in the Compose file.</summary>
-    private string NameOf(Mount mount)
-    {
-        IEnumerable<char> allowed = $"{stack.Name}_{mount.Target.Split('/')[^1]}".Select(static c =>
-            char.IsAsciiLetterOrDigit(c) || c is '.' or '-' ? c : '_'
-        );
-        string stem = string.Concat(allowed.Take(MaxNameLength)).TrimEnd('_', '.', '-');
-        string name = stem;
-        for (
-            int number = 2;
-            stack.Files.Exists(other => other.Spec.Name == name && other.HostPath != mount.Source);
-            number++
-        )
-        {
-            name = $"{stem}_{number}";
-        }
-
-        return name;
-    }
-
-    private static bool IsInSecretDirectory(Mount mount) =>
-        mount.Target.StartsWith(SecretDirectory, StringComparison.Ordinal);
 }

@@ -18,15 +18,6 @@ internal static class ComposeTranslator
                 .Select(project => Translate(project.Key, [.. project], docker)),
         ];
 
-    /// <summary>Returns the paths to look up for <see cref="DockerObjects.HostFiles"/>.</summary>
-    public static IEnumerable<string> BindSources(IEnumerable<JsonObject> containers) =>
-        containers
-            .Where(static container => ServiceOf(container) is not null)
-            .SelectMany(static container => container.Objects("Mounts"))
-            .Where(static mount => mount.TextAt("Type") == "bind")
-            .Select(static mount => mount.TextAt("Source"))
-            .Distinct();
-
     /// <summary>
     /// Returns the name of the container's service in the cluster, or null if it is not a replica of one.
     /// </summary>

@@ -26,6 +26,9 @@ internal sealed record DockerObjects
     /// <summary>Those sources of Compose's bind mounts that are regular files, by path.</summary>
     public IReadOnlyDictionary<string, HostFile> HostFiles { get; init; } = new Dictionary<string, HostFile>();
 
+    /// <summary>The names of the anonymous volumes to which running tasks have written.</summary>
+    public IReadOnlySet<string> WrittenVolumes { get; init; } = new HashSet<string>();
+
     /// <summary>The Swarm's <c>DefaultAddrPool</c>. Empty means Docker's default.</summary>
     public IReadOnlyList<string> AddressPools { get; init; } = [];
 }

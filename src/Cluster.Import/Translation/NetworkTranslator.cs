@@ -158,7 +158,8 @@ internal sealed class NetworkTranslator(JsonObject network, DockerObjects docker
         if (others.Length > 0)
         {
             remarks.Note(
-                $"it is not connected to Docker's network of this name, which is also used by {string.Join(", ", others)}"
+                $"it is not connected to Docker's network of this name, which is also used by {string.Join(", ", others)}",
+                others
             );
         }
     }

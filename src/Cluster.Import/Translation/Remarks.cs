@@ -18,7 +18,8 @@ internal sealed record Remarks(string Subject)
     /// <summary>Returns an instance that adds to the same lists.</summary>
     public Remarks About(string subject) => this with { Subject = subject };
 
-    public void Note(string text) => _notes.Add(new(Subject, text));
+    /// <param name="staying">See <see cref="Remark.Staying"/>.</param>
+    public void Note(string text, params string[] staying) => _notes.Add(new(Subject, text) { Staying = [.. staying] });
 
     public void Refuse(string text) => _obstacles.Add(new(Subject, text));
 

@@ -10,7 +10,6 @@ internal static class ServiceDifferences
 {
     public static ServiceSpec Apply(ServiceSpec service, Remarks remarks)
     {
-        NoteBindMounts(service.Container, remarks);
         NotePrivileges(service.Container, remarks);
         if (service.Resources is { Limits.MemoryBytes: > 0, SwapBytes: null })
         {
@@ -61,31 +60,6 @@ internal static class ServiceDifferences
                 ? $"port {port.TargetPort} stays published on {port.PublishedPort}, which Docker chose"
                 : $"port {port.TargetPort} is published on a new free port"
         );
-
-    private static void NoteBindMounts(ContainerSpec container, Remarks remarks)
-    {
-        foreach (
-            string path in container
-                .Mounts.Where(static mount => mount.Type == MountType.Bind)
-                .Select(static mount => mount.Source)
-        )
-        {
-            if (path.EndsWith("/docker.sock", StringComparison.Ordinal))
-            {
-                remarks.Note(
-                    $"{path} shows this cluster only on nodes with 'clusterd --docker-socket {path}'; where Docker runs, it still controls Docker"
-                );
-            }
-            else if (path.StartsWith("/var/lib/docker", StringComparison.Ordinal))
-            {
-                remarks.Note($"the bind mount {path} is not copied, and Cluster stores no logs or volumes there");
-            }
-            else
-            {
-                remarks.Note($"the bind mount {path} is not copied: it must exist on the nodes that run the service");
-            }
-        }
-    }
 
     private static void NotePrivileges(ContainerSpec container, Remarks remarks)
     {

@@ -16,7 +16,10 @@ internal sealed class SwarmMounts(ServiceSpec service, DockerObjects docker, Rem
 
     public ValueList<Mount> Translate(VolumeTranslator volumes)
     {
-        JsonObject[] running = [.. _containers.Where(static container => container.IsSet("State.Running"))];
+        JsonObject[] running =
+        [
+            .. _containers.Where(static container => container.IsSet("State.Running")).OrderBy(SlotOf),
+        ];
         bool hasOneTask = running.Length == 1 && service is { Mode: ServiceMode.Replicated, Replicas: 1 };
         ValueList<Mount> given = hasOneTask
             ? [.. service.Container.Mounts.Select(AsBeforeUndo)]
@@ -24,17 +27,11 @@ internal sealed class SwarmMounts(ServiceSpec service, DockerObjects docker, Rem
         List<Mount> mounts = [.. given.Select(mount => Translate(mount, volumes))];
         foreach (Mount mount in AnonymousMounts(running, given))
         {
-            if (hasOneTask)
+            string[] sources = VolumeTranslator.MountedAt(mount.Target, running);
+            if (hasOneTask || IsDataOfAllTasks(sources))
             {
                 mounts.Remove(mount);
-                mounts.Add(
-                    volumes.AddAnonymous(
-                        service.Name,
-                        mount,
-                        VolumeTranslator.MountedAt(mount.Target, running),
-                        remarks
-                    )
-                );
+                mounts.Add(volumes.AddAnonymous(service.Name, mount, sources, remarks));
             }
             else
             {
@@ -46,6 +43,15 @@ internal sealed class SwarmMounts(ServiceSpec service, DockerObjects docker, Rem
 
         return [.. mounts];
     }
+
+    /// <summary>Swarm names a container SERVICE.SLOT.TASK. That of a global task has no number there.</summary>
+    private static int SlotOf(JsonObject container) =>
+        container.TextAt("Name").Split('.') is [.., var slot, _] && int.TryParse(slot, out int number) ? number : 0;
+
+    /// <summary>Whether tasks have written to their volumes, and a slot can name each of them.</summary>
+    private bool IsDataOfAllTasks(string[] sources) =>
+        sources.Length == (service.Mode.IsGlobal() ? 1 : service.Replicas)
+        && sources.Any(docker.WrittenVolumes.Contains);
 
     /// <summary>An undo mounts an anonymous volume by its id. The next import gives it the same name as the first.</summary>
     private Mount AsBeforeUndo(Mount mount)

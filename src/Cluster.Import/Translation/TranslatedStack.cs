@@ -33,16 +33,30 @@ internal sealed record TranslatedStack
 /// A secret or config. Only a Swarm's configs have their content in the spec; the others must be read.
 /// </summary>
 /// <param name="IsMember">Whether it belongs to the stack. Otherwise it must exist first.</param>
-/// <param name="HostPath">The file on a Compose host. Empty for a Swarm.</param>
-internal sealed record TranslatedFile(SecretSpec Spec, bool IsMember, string HostPath = "");
+/// <param name="HostPath">The source of the bind mount that it replaces. Empty for one of the Swarm.</param>
+/// <param name="NodeId">The node with that file. Empty for the host that the command names.</param>
+internal sealed record TranslatedFile(SecretSpec Spec, bool IsMember, string HostPath = "", string NodeId = "");
 
-/// <param name="Source">The name in Docker.</param>
+/// <param name="Source">The name in Docker, or the real path of a bind mount's source.</param>
 /// <param name="Name">The name in the cluster. It differs for an anonymous volume.</param>
 /// <param name="Services">The services that mount it, by their names in the cluster.</param>
-internal sealed record TranslatedVolume(string Source, string Name, Labels Labels, ValueList<string> Services);
+internal sealed record TranslatedVolume(string Source, string Name, Labels Labels, ValueList<string> Services)
+{
+    /// <summary>For a path: the nodes on which each service has it.</summary>
+    public ValueList<BindUse> BindUses { get; init; } = [];
+
+    /// <summary>For a path: whether it is a file, which the volume has under the same name.</summary>
+    public bool IsFile { get; init; }
+}
+
+internal sealed record BindUse(string Service, string NodeId);
 
 /// <summary>
 /// A line of the plan. Both parts contain text from the source, which must be escaped for a terminal.
 /// </summary>
 /// <param name="Subject">Such as <c>service shop_db</c>.</param>
-internal sealed record Remark(string Subject, string Text);
+internal sealed record Remark(string Subject, string Text)
+{
+    /// <summary>The stacks and containers that it is about. It does not apply if they all move too.</summary>
+    public ValueList<string> Staying { get; init; } = [];
+}

@@ -21,6 +21,7 @@ internal static partial class MountRights
         CopyPolicy.EveryLabel,
         SizeLimit.Label,
         AnonymousVolume.ImportedLabel,
+        Model.Import.ImportedBind.Label,
         Model.Clones.CloneNames.OwnerLabel,
     ];
 

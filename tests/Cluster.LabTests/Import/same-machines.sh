@@ -28,8 +28,9 @@ import_and_undo() {
 }
 
 # in_files SCRIPT: runs it in the container of Swarm's service 'files'.
-in_files() { on b "docker exec \$(docker ps --quiet --filter name=files) sh -c '$1'"; }
+in_files() { on b "docker exec --interactive \$(docker ps --quiet --filter name=files) sh -c '$1'"; }
 kill_files() { on b 'docker ps --quiet --filter name=files | xargs docker kill' >/dev/null; }
+is_halted() { [[ -z $(on a 'docker service ps --quiet --filter desired-state=running --filter node=b files') ]]; }
 
 # The task runs on b, so this passes through the routing mesh.
 read_note() { curl --silent --noproxy '*' --max-time 30 "http://$(address_of a):8090/note"; }
@@ -38,6 +39,7 @@ step "making the Swarm and the cluster"
 make_docker_host a 1
 make_docker_host b 2
 make_swarm a b
+on a 'docker swarm update --task-history-limit 0' >/dev/null # Swarm would delete each container as soon as it stops
 deploy_shop a b
 make_cluster a b
 
@@ -53,17 +55,21 @@ on a "$create --name idle --replicas 0 --secret binary $server &&
     $create --name agent --mode global --network host $server &&
     $create --name files --publish 8090:8000 --mount dst=/files --constraint node.hostname==b $server" >/dev/null
 soon in_files 'echo old >/files/note' 2>/dev/null
-cluster import ssh://root@a idle agent files --yes
+head -c 20000000 /dev/urandom >index
+in_files 'cat >/index' <index
+cluster import ssh://root@a idle agent files --yes | tee plan
+grep -q 'service files starts without its 20.*such as /index' plan || fail "the plan does not name the files outside volumes"
 soon prints old read_note
 cluster service scale idle=1
 cmp binary <(cluster task exec idle.1 cat /run/secrets/binary)
 
-step "an undo finds the anonymous volume, and needs no cluster"
+step "an undo finds the anonymous volume and the other files, and needs no cluster"
 refused --force cluster --socket "$work/none.sock" import ssh://root@a idle --undo --yes
 cluster --socket "$work/none.sock" import ssh://root@a idle --undo --yes --force
 cluster service rm idle
 cluster import ssh://root@a --undo --yes
 expect old in_files 'cat /files/note'
+in_files 'cat /index' | cmp index
 expect 8090 on a 'docker service inspect --format "{{range .Endpoint.Ports}}{{.PublishedPort}}{{end}}" files'
 expect 2/2 on a 'docker service ls --filter name=agent --format "{{.Replicas}}"'
 
@@ -74,19 +80,21 @@ soon in_files "test \$STUBBORN" &>/dev/null
 soon cluster import ssh://root@a files --dry-run >/dev/null # Swarm's update is an obstacle until it has ended
 cluster import ssh://root@a files --yes >interrupted 2>&1 &
 importing=$!
-soon prints 0 on a 'docker service inspect --format "{{.Spec.Mode.Replicated.Replicas}}" files'
+soon is_halted
 kill $importing
 wait $importing || true
 grep -q 'files is DOWN.*--undo' interrupted || fail "the import does not say that the service is down: $(<interrupted)"
 kill_files
-on a 'docker service scale --detach files=1' >/dev/null
+on a 'docker service update --detach --constraint-rm node.id==stopped-by-cluster-import files' >/dev/null
 soon in_files 'echo newer >/files/note' 2>/dev/null
 cluster import ssh://root@a files --yes &
 importing=$!
-soon prints 0 on a 'docker service inspect --format "{{.Spec.Mode.Replicated.Replicas}}" files'
+soon is_halted
 kill_files
 wait $importing
 soon prints newer read_note
+expect 0 on a 'docker service inspect --format "{{.Spec.Mode.Replicated.Replicas}}" files'
+cluster task exec files.1 cat /index | cmp index
 [[ $(cluster service inspect files) == *files_files* ]] || fail "the second import has given the volume another name"
 
 step "importing a Compose project"

@@ -106,6 +106,37 @@ cluster stack deploy --quiet -c "$work/shared/shop/stack.yml" shop
 takes_writes c
 has_all_rows c
 
+step "bind mounts are copied, or must exist before the stop"
+build_shop b
+on b 'mkdir -p /opt/notes/sub /opt/given && cd /opt && touch given/ready && echo deep >notes/sub/note &&
+    echo settings >conf && chown 7:8 conf && echo first >state'
+on a "docker service create --detach --no-resolve-image --stop-signal KILL --restart-delay 1h --name notes \
+    --constraint node.hostname==b --mount type=bind,src=/opt/conf,dst=/conf,readonly \
+    $(printf -- '--mount type=bind,src=/opt/%s,dst=/%s ' notes notes notes/sub sub state state given given) \
+    shop/web:1 sh -c 'test -e /given/ready && exec sleep 9999'" >/dev/null
+notes_run() { on b 'docker ps --quiet --filter name=notes | grep -q .'; }
+soon notes_run
+import_notes=("${import[@]/#shop/notes}" --accept-bind /opt/given --yes)
+refused '/opt/given, which does not exist on d' "${import_notes[@]}"
+notes_run || fail "the old service was stopped"
+
+step "an interrupted import shows in the status, and its resume waits for no restart delay"
+status_says() { [[ $(cluster status) == *$1* ]]; }
+has_failed() { [[ $(cluster service ps notes 2>&1) == *Failed* ]]; }
+on d 'mkdir -p /opt/given'
+"${import_notes[@]}" &
+importing=$!
+soon has_failed
+kill $importing
+wait $importing || true
+soon status_says 'CRITICAL*import of notes was interrupted*--undo*next: cluster import ssh://a notes'
+on d 'touch /opt/given/ready'
+"${import_notes[@]}"
+expect 'deep first settings 7:8 shared' cluster task exec notes.1 sh -c \
+    'cat /sub/note /state /conf; stat -c %u:%g /conf; echo second >/state && echo shared >/sub/new; cat /notes/sub/new'
+expect first on b 'cat /opt/state'
+[[ $(cluster config ls) != *cluster-import* ]] || fail "a finished import has left its mark"
+
 step "the secret is on no disk and in no log"
 stop_writer
 cmp <(cluster task exec shop_db.1 cat /run/secrets/db_password) <<<"$secret"

@@ -142,6 +142,19 @@ public sealed class ImportPlanTests
         Assert.Empty(_scene.Plan().Findings.Obstacles);
     }
 
+    [Theory]
+    [InlineData("shop", false)]
+    [InlineData("blog", true)]
+    public void Names_the_other_users_of_a_network_only_if_they_stay(string other, bool isNamed)
+    {
+        TranslatedStack stack = _scene.Translate() with
+        {
+            Notes = [new Remark("network proxy", "it is not connected") { Staying = [other] }],
+        };
+
+        Assert.Equal(isNamed, _scene.Plan(stack).Findings.Differences.Contains("network proxy: it is not connected"));
+    }
+
     [Fact]
     public void Groups_stacks_that_are_connected_through_another()
     {

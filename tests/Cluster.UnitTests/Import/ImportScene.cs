@@ -87,7 +87,8 @@ internal sealed class ImportScene
     {
         stack ??= Translate();
         NodeMap nodes = new(Source, Target, stack.Spec.Services, Map, earlier: null);
-        return new ImportPlan([stack], Source, Target, nodes, acceptedBinds);
+        BindSources binds = new(Source, nodes, acceptedBinds);
+        return new ImportPlan(new BindReplacement([stack], Source, binds).Apply(), Source, Target, nodes, binds);
     }
 
     private static NodeRecord Node(uint id, string name, NodeRole role) =>

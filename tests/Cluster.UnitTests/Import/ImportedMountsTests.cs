@@ -1,5 +1,6 @@
 using Cluster.Control.Api;
 using Cluster.Import.Translation;
+using Cluster.Model.Import;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 using Cluster.Testing.Control;
@@ -21,6 +22,28 @@ public sealed class ImportedMountsTests
     {
         Mount anonymous = new() { Type = MountType.Volume, Target = "/data" };
         Mount imported = new VolumeTranslator("shop", new()).AddAnonymous("shop_db", anonymous, ["abc"], new("db"));
+        StackSpec stack = File("[]");
+        ServiceSpec db = stack.Services[0];
+        Deploy(stack with { Services = [db with { Container = db.Container with { Mounts = [imported] } }] });
+
+        Assert.Equal(expected, Deploy(File(mounts)));
+        Assert.Equal(expected, Deploy(File(mounts)));
+    }
+
+    [Theory]
+    [InlineData("['./data:/data']", "shop_srv_data")]
+    [InlineData("['other:/data']", "shop_other")]
+    [InlineData("[]", "")]
+    public void A_file_with_the_original_bind_mount_keeps_the_volume_that_has_its_data(string mounts, string expected)
+    {
+        Labels labels = Labels.Empty.With(ImportedBind.Label, "true");
+        Mount imported = new()
+        {
+            Type = MountType.Volume,
+            Source = "shop_srv_data",
+            Target = "/data",
+            VolumeLabels = labels,
+        };
         StackSpec stack = File("[]");
         ServiceSpec db = stack.Services[0];
         Deploy(stack with { Services = [db with { Container = db.Container with { Mounts = [imported] } }] });

@@ -1,6 +1,9 @@
 using Cluster.Import.Progress;
 using Cluster.Import.Source;
 using Cluster.Import.Translation;
+using Cluster.Model.Objects;
+using Cluster.Model.Specs;
+using Cluster.Model.States;
 using Xunit;
 using static Cluster.UnitTests.Import.ImportScene;
 
@@ -17,6 +20,32 @@ public sealed class ResumeRulesTests
             Phase = ImportPhase.Stopping,
             SwarmServices = [OldService.Capture(_scene.Source, _scene.Service)],
         };
+
+    [Theory]
+    [InlineData(TaskState.Ready, 3, true)]
+    [InlineData(TaskState.Rejected, 0, true)]
+    [InlineData(TaskState.Preparing, 0, false)]
+    [InlineData(TaskState.Running, 3, false)]
+    [InlineData(TaskState.Failed, 0, false)]
+    public void Retries_only_a_service_that_waits_for_its_restart_or_never_ran(
+        TaskState state,
+        int endedBefore,
+        bool isRetried
+    )
+    {
+        ServiceSpec service = new ImportScene().Translate().Spec.Services[0];
+        TaskRecord task = new()
+        {
+            Id = default,
+            ServiceId = default,
+            Template = default,
+            EndedBefore = endedBefore,
+            Status = new() { State = state },
+        };
+
+        Assert.Equal(isRetried, ResumeRules.NeedsRetry(service, [task]));
+        Assert.False(ResumeRules.NeedsRetry(service with { Mode = ServiceMode.ReplicatedJob }, [task]));
+    }
 
     [Fact]
     public void Continues_after_its_own_stop_but_not_after_the_start_of_an_undo()

@@ -240,6 +240,41 @@ public sealed class VolumeSyncTests : IClassFixture<SyncCluster>, IDisposable
     }
 
     [Fact]
+    public async Task Copies_one_file_without_its_neighbours_and_keeps_the_copy_if_it_vanishes()
+    {
+        _source.Run("echo old >'a [*] b'; chmod 640 'a [*] b'; echo other >'a x b'; mkdir sub", "db");
+        VolumeSync sync = NewSync(file: "a [*] b");
+        Assert.Equal(1, (await sync.CheckAsync(Token)).Files);
+        await sync.CopyLiveAsync(Token);
+
+        _source.Run("echo new >'a [*] b'; truncate -s 1M 'a [*] b'", "db");
+        await sync.CopyFinalAsync(Token);
+
+        const string Describe = "stat -c '%n %a %s' 'a [*] b'; sha256sum 'a [*] b'";
+        string expected = _source.Run(Describe, "db");
+        Assert.Equal(expected, InVolume(Describe));
+        Assert.Equal("a [*] b", InVolume("ls -A").Trim());
+
+        _source.Run("rm 'a [*] b'", "db");
+        await AssertFailsAsync("a [*] b is missing, or not a file", sync.CopyLiveAsync);
+        Assert.Equal(expected, InVolume(Describe));
+    }
+
+    [Fact]
+    public async Task Keeps_the_copy_if_the_directory_vanishes()
+    {
+        WriteRandom("table", 1000);
+        VolumeSync sync = NewSync();
+        await sync.CopyLiveAsync(Token);
+        string before = _cluster.Node.Picture(_volume);
+
+        Directory.Delete(SourcePath, recursive: true);
+
+        await AssertFailsAsync("it is missing, or not a directory", sync.CopyFinalAsync);
+        Assert.Equal(before, _cluster.Node.Picture(_volume));
+    }
+
+    [Fact]
     public async Task Says_what_prevents_a_copy()
     {
         await AssertFailsAsync("runs an older version", NewSync(SyncCluster.OldVolume).CheckAsync);
@@ -262,7 +297,7 @@ public sealed class VolumeSyncTests : IClassFixture<SyncCluster>, IDisposable
         node.Picture(volume)
         + node.Run("find . -print0 | LC_ALL=C sort -z | xargs -0 getfattr -hd -m '^(user|system)'", volume);
 
-    private VolumeSync NewSync(string? volume = null)
+    private VolumeSync NewSync(string? volume = null, string? file = null)
     {
         ProcessStartInfo start = new("sh");
         start.Environment["PATH"] = $"{_source.Root}/bin:{start.Environment["PATH"]}";
@@ -277,6 +312,7 @@ public sealed class VolumeSyncTests : IClassFixture<SyncCluster>, IDisposable
         )
         {
             Labels = Labels.Empty.With("team", "shop"),
+            File = file,
             Progress = sent => _onProgress?.Invoke(sent),
         };
     }

@@ -1,4 +1,5 @@
 using Cluster.DockerFormat;
+using Cluster.Import.Source;
 using Cluster.Import.Translation;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
@@ -105,7 +106,10 @@ public sealed class ComposeTranslatorTests
     public void Stored_files_keep_their_owner_and_stay_executable()
     {
         const string Path = Recording.HostDirectory + "/text.txt";
-        Assert.Contains(Path, ComposeTranslator.BindSources(_docker.Containers));
+        IEnumerable<BindMount> binds = _docker.Containers.SelectMany(json =>
+            new SourceContainer(ImportScene.A, null, json).BindMounts
+        );
+        Assert.Contains(Path, binds.Select(mount => mount.Path));
         Dictionary<string, HostFile> files = new() { [Path] = new(6, 7, 8, 0b111_000_000) };
         TranslatedStack shop = ComposeTranslator.Translate(_docker with { HostFiles = files }).Single();
         Assert.Equal(

@@ -88,6 +88,33 @@ public sealed class SwarmTranslatorTests
     }
 
     [Fact]
+    public void Copies_the_anonymous_volume_of_each_replica_if_one_was_written_to()
+    {
+        DockerObjects written = _docker with
+        {
+            WrittenVolumes = new HashSet<string> { DataVolumeOf("/shop_web.2."), DataVolumeOf("/shop_agent.") },
+        };
+
+        TranslatedStack shop = SwarmTranslator.Translate(written).Single(stack => stack.Spec.Name == "shop");
+
+        Dictionary<string, string> sources = shop.Volumes.ToDictionary(volume => volume.Name, volume => volume.Source);
+        Assert.Equal(DataVolumeOf("/shop_web.1."), sources["shop_web_data_1"]);
+        Assert.Equal(DataVolumeOf("/shop_web.2."), sources["shop_web_data_2"]);
+        Assert.Equal(DataVolumeOf("/shop_agent."), sources["shop_agent_data"]);
+        Assert.Contains(shop.Spec.Service("web").Container.Mounts, mount =>
+            mount is { Source: "shop_web_data_{{.Task.Slot}}", Target: "/data" }
+        );
+
+        string DataVolumeOf(string prefix) =>
+            VolumeTranslator
+                .MountedAt(
+                    "/data",
+                    _docker.Containers.Where(one => one.TextAt("Name").StartsWith(prefix, StringComparison.Ordinal))
+                )
+                .Single();
+    }
+
+    [Fact]
     public void Keeps_the_port_that_Swarm_chose() =>
         Assert.Equal(30000, Translate("solo").Spec.Services[0].Ports.Single().PublishedPort);
 

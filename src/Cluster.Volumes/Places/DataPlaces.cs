@@ -68,7 +68,9 @@ internal sealed class DataPlaces(
 
     public Task<string[]> FindPathsAsync(IReadOnlyList<string> paths)
     {
-        IEnumerable<string> found = paths.Where(static path => Path.IsPathRooted(path) && HostPath.Find(path) is not null);
+        IEnumerable<string> found = paths.Where(static path =>
+            Path.IsPathRooted(path) && HostPath.Find(path) is not null
+        );
         return VolumeSnapshots.GuardAsync("look for paths", () => BlockingWork.RunAsync(found.ToArray));
     }
 

@@ -77,7 +77,10 @@ public sealed class DataPlacesTests : IDisposable
         );
         Assert.Equal("1\n", _node.Run("cat file", held.Views[^1].Path));
         Assert.Equal(new Dictionary<string, long> { ["db"] = 2 }, await Places.MeasureAsync(places, None));
-        Assert.Equal(["/dev/null", "/proc"], await Places.FindPathsAsync(["/dev/null", "/no/such/path", "/proc", "proc"]));
+        Assert.Equal(
+            ["/dev/null", "/proc"],
+            await Places.FindPathsAsync(["/dev/null", "/no/such/path", "/proc", "proc"])
+        );
     }
 
     [Fact]

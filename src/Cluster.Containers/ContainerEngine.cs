@@ -98,7 +98,12 @@ public sealed class ContainerEngine : IDisposable
         Cgroups cgroups = new(options.Namespace, host.IsCgroupV2);
         TaskInventory inventory = new(_client, tasks, _volumes, files, _logs);
         TaskSnapshots snapshots = new(_client, _images, new SnapshotRepair(loggers.CreateLogger<SnapshotRepair>()));
-        _mounts = new MountMaker(_volumes, _images, snapshots, new TaskMounts(_paths.Mounts), files);
+        TaskVolumes anonymous = new(_volumes, new VolumeOrigins(_paths.Volumes), timeProvider);
+        _mounts = new MountMaker(_volumes, _images, snapshots, new TaskMounts(_paths.Mounts), files)
+        {
+            Anonymous = anonymous,
+            Takeovers = new VolumeTakeovers(_paths.Volumes, _volumes, anonymous),
+        };
         _streams = new ContainerStreams(_client, tasks, files, _logs, cgroups, timeProvider);
         ShimProcesses shims = new(_paths, options.Namespace);
         _strays = new StrayShims(_paths, options.Namespace, shims, inventory, cgroups, timeProvider, loggers.CreateLogger<StrayShims>());
@@ -121,7 +126,8 @@ public sealed class ContainerEngine : IDisposable
         };
         Logs = new LogStore(_logs, _retainedLogs, _runtime.CatchUpAsync, timeProvider);
         _cleaner = new NamespaceCleaner(_paths, _client, _runtime, inventory, cgroups);
-        Parts = new EngineParts(options, _paths, host, _client, tasks, snapshots, cgroups, blobs, reader, leases, installer, _images, _volumes);
+        Parts = new EngineParts(
+            options, _paths, host, _client, tasks, snapshots, cgroups, blobs, reader, leases, installer, _images, _volumes, anonymous);
         Checks = new Doctor.EngineChecks(Parts, () => _supervisor.IsStarting, _appArmor, () => maker.FailedCreations, timeProvider);
     }
 
@@ -149,18 +155,8 @@ public sealed class ContainerEngine : IDisposable
     /// </summary>
     public Func<IEnumerable<ContainerNeeds>> Needs { internal get; set; } = static () => [];
 
-    /// <summary>Raised when a named volume appears, disappears or gets another identity.</summary>
-    public event Action? VolumesChanged
-    {
-        add => _volumes.Changed += value;
-        remove => _volumes.Changed -= value;
-    }
-
-    /// <summary>
-    /// The named volumes, sorted by name, and whether each is external storage rather than a directory that this node
-    /// manages. Anonymous volumes are left out.
-    /// </summary>
-    public IEnumerable<(string Name, bool IsShared)> VolumesOfServices => _volumes.OfServices();
+    /// <summary>The names of the volumes that services can mount, sorted.</summary>
+    public IEnumerable<string> VolumeNames => _volumes.OfServices().Select(static volume => volume.Name);
 
     /// <summary>
     /// The source of images that is tried before registries, and of registry credentials. Null if there is none.

@@ -22,5 +22,6 @@ internal sealed record EngineParts(
     ImageLeases ImageLeases,
     ImageInstaller ImageInstaller,
     ImageStore Images,
-    VolumeStore Volumes
+    VolumeStore Volumes,
+    TaskVolumes TaskVolumes
 );

@@ -99,6 +99,7 @@ public sealed partial class ManagerRole
         _reports = new NodeReports(_control, options.ListAnsweringNodes, options.TimeProvider, options.Loggers.CreateLogger<NodeReports>());
         NodeReportsClient leaderReports = new(leader, _reports, options.NodeId);
         _statuses = new StatusRelay(leaderReports.UpdateTaskStatusesAsync);
+        _paths = new PathWatchRelay(sessions);
         _load = new LoadRelay(sessions, leaderReports, options.TimeProvider);
         _sessions = new SessionReporter(
             _control, _raft, sessions, leaderReports, options.TimeProvider, options.Loggers.CreateLogger<SessionReporter>());
@@ -197,7 +198,7 @@ public sealed partial class ManagerRole
                 Managers.BindService(managers),
                 V1.CertificateAuthority.BindService(authority),
                 V1.Dispatcher.BindService(new DispatcherService(
-                    _control, sessions, leaderReports, assignments, authorizer, _statuses, _load, options.TimeProvider)),
+                    _control, sessions, leaderReports, assignments, authorizer, _statuses, _load, _paths, options.TimeProvider)),
                 LogRelay.BindService(new LogRelayService(broker, authorizer)),
                 ExecRelay.BindService(new ExecRelayService(execBroker, authorizer)),
                 ImageRelay.BindService(
@@ -246,6 +247,7 @@ public sealed partial class ManagerRole
             _reports.Committed(changes);
             sessions.Committed(state, changes);
             _load.Committed(state, changes);
+            _paths.Committed(state, changes);
             lockTeller.Follow(state, changes);
             failed.Committed(changes);
             _serviceCounts.Committed(state, changes);
@@ -267,6 +269,7 @@ public sealed partial class ManagerRole
             peers.Follow(state);
             sessions.Restored(state);
             _load.Follow(state);
+            _paths.Follow(state);
             lockTeller.Follow(state);
             _serviceCounts.Restored(state);
         }

@@ -52,6 +52,7 @@ public sealed partial class ManagerRole : IAsyncDisposable
     private readonly Control.Api.ServiceCountCache _serviceCounts = new();
     private readonly StatusRelay _statuses;
     private readonly LoadRelay _load;
+    private readonly PathWatchRelay _paths;
     private readonly SnapshotSaver _snapshots;
     private readonly PeerTransport _peers;
     private readonly SnapshotReceiver _snapshotReceiver;

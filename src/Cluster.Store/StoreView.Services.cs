@@ -92,6 +92,15 @@ public abstract partial class StoreView
     public IEnumerable<VolumeClaim> VolumeClaimsOfService(string service) =>
         Rows(VolumeClaimRows.Kind).Range(new(service, int.MinValue, ""), new(service, int.MaxValue, ""));
 
+    /// <summary>Returns the claims of one volume on one node, ordered by service and slot.</summary>
+    public IEnumerable<VolumeClaim> VolumeClaimsOf(NodeId node, string volume) => ClaimsBetween(volume, node, node);
+
+    /// <summary>Returns the claims of the volumes of this name on all nodes, ordered by node.</summary>
+    public IEnumerable<VolumeClaim> VolumeClaimsNamed(string volume) => ClaimsBetween(volume, default, new(UInt128.MaxValue));
+
+    private IEnumerable<VolumeClaim> ClaimsBetween(string volume, NodeId first, NodeId last) => Index(VolumeClaimRows.ByVolume).Range(
+        new(new(volume), new(first, new("", int.MinValue, ""))), new(new(volume), new(last, new("\uffff", int.MaxValue, ""))));
+
     /// <summary>Ordered by service, slot and volume.</summary>
     public IEnumerable<VolumeClaim> VolumeClaimsOfNode(NodeId id) =>
         id.IsNone ? [] : Index(VolumeClaimRows.ByNode).Range(new(id, new("", int.MinValue, "")), new(id, new("\uffff", int.MaxValue, "")));

@@ -22,6 +22,8 @@ public sealed class VolumeEngine : IVolumeBackups, IDisposable
     private readonly PoolKeeper _keeper;
     private readonly VolumeSnapshots _snapshots;
     private readonly VolumeInventory _inventory;
+    private readonly TaskDataKeeper _taskData;
+    private readonly PathProbe _paths;
     private readonly ResticImageKeeper _image = new();
 
     public VolumeEngine(ContainerEngine containers, TimeProvider timeProvider, ILoggerFactory loggers)
@@ -45,10 +47,19 @@ public sealed class VolumeEngine : IVolumeBackups, IDisposable
         Services = new ClusterServiceLookup(timeProvider);
         _keeper = new PoolKeeper(_pool, () => Services.IsInCluster(), timeProvider, loggers.CreateLogger<PoolKeeper>());
 
-        Store = new NamedVolumes(parts.Volumes, parts.Client, () => containers.Needs()) { Snapshots = _snapshots };
+        NamedVolumes volumes = new(parts.Volumes, parts.Client, () => containers.Needs()) { Snapshots = _snapshots };
+        Store = volumes;
+        _taskData = new TaskDataKeeper(parts, volumes, timeProvider, loggers.CreateLogger<TaskDataKeeper>());
+        _paths = new PathProbe(timeProvider);
+        _paths.Changed += RaiseChanged;
+        parts.Volumes.Changed += RaiseChanged;
+        parts.TaskVolumes.Origins.Changed += RaiseChanged;
         Runtime = new VolumeRuntime(_snapshots, _watchdog, parts.Volumes.Has, parts.Images.EnsureAsync);
         containers.Attach(this, _snapshots.Limits);
     }
+
+    /// <summary>Raised when the node's inventory may have changed.</summary>
+    public event Action? InventoryChanged;
 
     /// <summary>Lists, creates and removes the volumes of this node.</summary>
     public IVolumeStore Store { get; }
@@ -77,13 +88,27 @@ public sealed class VolumeEngine : IVolumeBackups, IDisposable
     /// <summary>Tells which volumes the cluster's services name, so that they are not pruned.</summary>
     public ClusterServiceLookup Services { get; }
 
-    /// <summary>Adds the identities of this node's volumes, replicas and recent removals.</summary>
-    public async Task<NodeDescription> DescribeAsync(NodeDescription description, CancellationToken ct) =>
-        (await _inventory.ListAsync(ct)).AddTo(description);
+    internal TaskDataKeeper TaskData => _taskData;
+
+    /// <summary>Adds the node's inventory.</summary>
+    public async Task<NodeDescription> DescribeAsync(NodeDescription description, CancellationToken ct)
+    {
+        NodeInventory unnamed = new() { TaskData = [.. _taskData.List()], Paths = [.. _paths.List()] };
+        return (await _inventory.ListAsync(ct)).AddTo(description with { Inventory = unnamed });
+    }
+
+    /// <summary>Sets the paths about which the inventory reports.</summary>
+    public void WatchPaths(NodeId self, IEnumerable<WatchedPath> paths) => _paths.Watch(self, paths);
 
     /// <summary>Maintains the pool and scrubs replicas until cancelled. It must run for as long as the container engine.</summary>
     public Task RunAsync(CancellationToken ct) =>
-        Task.WhenAll(_snapshots.RunAsync(ct), _snapshots.ScrubPeriodicallyAsync(ct), _keeper.RunAsync(ct));
+        Task.WhenAll(
+            _snapshots.RunAsync(ct),
+            _snapshots.ScrubPeriodicallyAsync(ct),
+            _keeper.RunAsync(ct),
+            _taskData.RunAsync(ct),
+            _paths.RunAsync(ct)
+        );
 
     /// <summary>Tells the pool the cluster's feature level, which says whether the node can still be downgraded.</summary>
     public void UseFeatureLevel(int level) => _pool.FeatureLevel = level;
@@ -106,4 +131,6 @@ public sealed class VolumeEngine : IVolumeBackups, IDisposable
 
     Task<SnapshotView> IVolumeBackups.ViewAsync(string volume, TaskId container, CancellationToken ct) =>
         _snapshots.ViewAsync(volume, container, ct);
+
+    private void RaiseChanged() => InventoryChanged?.Invoke();
 }

@@ -13,17 +13,15 @@ internal sealed class VolumeInventory(VolumeStore store, IVolumeSnapshots snapsh
     {
         bool isIncomplete = false;
         List<HeldVolume> live = [];
-        foreach ((string name, _) in store.OfServices().Where(static volume => !volume.IsElsewhere))
+        foreach ((string name, bool isShare) in store.OfServices())
         {
             try
             {
-                if (snapshots.IdentityOf(name) is { IsNone: false } identity)
-                {
-                    live.Add(new HeldVolume(name, identity) { IsUnused = store.IdentityOf(name).NextGeneration != 0 });
-                }
+                live.Add(isShare ? new HeldVolume(name, default, HeldVolumeKind.Share) : Identify(name));
             }
-            catch (Exception e) when (e is RuntimeException or IOException)
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
+                live.Add(new HeldVolume(name, default));
                 isIncomplete = true;
             }
         }
@@ -39,6 +37,12 @@ internal sealed class VolumeInventory(VolumeStore store, IVolumeSnapshots snapsh
         }
 
         return new VolumeHoldings(live, stored, ListTombstones()) { IsIncomplete = isIncomplete };
+    }
+
+    private HeldVolume Identify(string name)
+    {
+        StoredIdentity stored = store.IdentityOf(name);
+        return new HeldVolume(name, stored.Identity) { IsUnused = stored.NextGeneration != 0 };
     }
 
     private IReadOnlyList<HeldVolume> ListTombstones()

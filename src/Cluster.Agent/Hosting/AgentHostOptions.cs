@@ -59,6 +59,9 @@ public sealed record AgentHostOptions
     /// <summary>Serves the files and snapshots of volumes to users and other nodes. Null if there are none.</summary>
     public Agent.Volumes.VolumeRequests? VolumeRequests { get; init; }
 
+    /// <summary>Gets the paths about which the node's inventory is to report.</summary>
+    public Action<IReadOnlyList<Model.Volumes.WatchedPath>>? WatchPaths { get; init; }
+
     /// <summary>Returns the node description, and is polled periodically. See <see cref="NodeDescriber"/>.</summary>
     public required Func<CancellationToken, Task<NodeDescription>> DescribeAsync { get; init; }
 

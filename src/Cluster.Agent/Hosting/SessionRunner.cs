@@ -97,7 +97,11 @@ internal sealed partial class SessionRunner(
     }
 
     /// <summary>Reports a changed node description to the managers without delay. Thread-safe.</summary>
-    public void DescribeNow() => _describing.Release();
+    public void DescribeNow()
+    {
+        // One description covers all changes before it, or a node with many volumes would list them once for each.
+        if (_describing.CurrentCount == 0) _describing.Release();
+    }
 
     /// <summary>
     /// Reports that this node is leaving, in this session or the next. The event loop calls it repeatedly.
@@ -169,6 +173,9 @@ internal sealed partial class SessionRunner(
                     break;
                 case ManagerMessage.LoadWatch watch:
                     load.Watch(watch.Services);
+                    break;
+                case ManagerMessage.PathWatch watch:
+                    options.WatchPaths?.Invoke(watch.Paths);
                     break;
                 case ManagerMessage.LogClose close:
                     logs.Stop(close.SubscriptionId);

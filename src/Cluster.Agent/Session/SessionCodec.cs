@@ -102,6 +102,8 @@ internal static class SessionCodec
                 message.Volumes.Sequence, [.. message.Volumes.Advice.Select(ManagedVolumeCodec.ToModel)]),
         Api.V1.ManagerMessage.MessageOneofCase.LoadWatch =>
             new ManagerMessage.LoadWatch([.. message.LoadWatch.Services.Select(ScalingCodec.ToModel)]),
+        Api.V1.ManagerMessage.MessageOneofCase.PathWatch =>
+            new ManagerMessage.PathWatch([.. message.PathWatch.Paths.Select(InventoryCodec.ToModel)]),
         Api.V1.ManagerMessage.MessageOneofCase.Welcome => throw new CodecException("welcome", "comes once, as the first message"),
         _ => null,
     };

@@ -77,6 +77,9 @@ public abstract record ManagerMessage
     /// <summary>The services whose load the agent reports from now on.</summary>
     public sealed record LoadWatch(IReadOnlyList<Model.Scaling.WatchedService> Services) : ManagerMessage;
 
+    /// <summary>The paths about which the node is to report.</summary>
+    public sealed record PathWatch(IReadOnlyList<Model.Volumes.WatchedPath> Paths) : ManagerMessage;
+
     public sealed record InventoryRequest : ManagerMessage
     {
         public static readonly InventoryRequest Instance = new();

@@ -58,7 +58,7 @@ internal sealed partial class TaskController
     /// <summary>Looks for the task's data, unless it was just found. A process that may run already is past that.</summary>
     private bool WaitsForData(StoredTask task)
     {
-        ValueList<ExpectedVolume> expected = task.Assignment!.Volumes;
+        ValueList<ExpectedVolume> expected = ExpectedVolumesOf(task);
         if (expected.IsEmpty || expected == task.VerifiedVolumes || task.MayRun) return false;
         Begin(task, new TaskOperation.FindVolumes([.. expected.Select(static volume => volume.Name)]));
         return true;
@@ -69,7 +69,7 @@ internal sealed partial class TaskController
         if (task.IsEnding) return;
         if (outcome is OperationOutcome.Failed failed) RetryLater(task, "checking the volumes", failed.Error, now);
         if (outcome is not OperationOutcome.VolumesFound found) return;
-        foreach (ExpectedVolume expected in task.Assignment!.Volumes)
+        foreach (ExpectedVolume expected in ExpectedVolumesOf(task))
         {
             HeldVolume? held = found.Volumes.FirstOrDefault(volume => volume.Name == expected.Name);
             if (VolumeProblems.Find(expected, held?.Identity) is not { } problem) continue;
@@ -79,8 +79,12 @@ internal sealed partial class TaskController
             return;
         }
 
-        task.VerifiedVolumes = task.Assignment.Volumes;
+        task.VerifiedVolumes = ExpectedVolumesOf(task);
     }
+
+    /// <summary>The runtime checks the paths of bind mounts, which have no identity.</summary>
+    private static ValueList<ExpectedVolume> ExpectedVolumesOf(StoredTask task) =>
+        task.Assignment!.Volumes.IsEmpty ? [] : [.. task.Assignment.Volumes.Where(static volume => !HostPaths.IsPath(volume.Name))];
 
     /// <summary>
     /// A task that stops for a shutdown is replaced like the machine's other tasks: when the node is down or back. An

@@ -6,7 +6,7 @@ namespace Cluster.Agent.Volumes;
 /// The data that a node has, and how its description reports it. The description is written to the Raft log whenever
 /// it changes, so it contains nothing that a round of replication changes. Pure.
 /// </summary>
-/// <param name="Live">The local volumes that services can use.</param>
+/// <param name="Live">The volumes and shares that services can use.</param>
 /// <param name="Snapshots">All snapshots on the node.</param>
 /// <param name="Removed">The tombstones, the newest first.</param>
 public sealed record VolumeHoldings(
@@ -31,17 +31,15 @@ public sealed record VolumeHoldings(
 
         // For each name and id, and when the list is too long, what comes first wins.
         List<HeldVolume> present = [.. live.Concat(replicas).DistinctBy(KeyOf)];
-        IEnumerable<HeldVolume> reported = present
-            .Concat(Removed)
-            .DistinctBy(KeyOf)
-            .Take(NodeDescription.MaxHeldVolumes)
-            .OrderBy(static volume => volume.Name, StringComparer.Ordinal)
-            .ThenBy(static volume => volume.Identity.Id);
+        IEnumerable<HeldVolume> reported = present.Concat(Removed).DistinctBy(KeyOf).Take(NodeInventory.MaxVolumes);
         return description with
         {
             IdentifiesVolumes = true,
-            HeldVolumes = reported.ToValueList(),
-            HasMoreVolumes = IsIncomplete || present.Count > NodeDescription.MaxHeldVolumes,
+            Inventory = description.Inventory with
+            {
+                Volumes = reported.ToValueList(),
+                IsIncomplete = IsIncomplete || present.Count > NodeInventory.MaxVolumes,
+            },
         };
     }
 

@@ -19,6 +19,9 @@ public static class VolumeSplitCheck
         }
 
         List<V1.Node> nodes = await daemon.ListNodesAsync(ct);
-        return VolumeSplit.Find(spec, nodes.SelectMany(static node => node.Description?.SharedVolumes ?? []));
+        return VolumeSplit.Find(
+            spec,
+            nodes.SelectMany(static node => Codec.InventoryCodec.InventoryOf(node.Description ?? new()).ShareNames)
+        );
     }
 }

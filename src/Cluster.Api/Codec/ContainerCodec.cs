@@ -126,6 +126,7 @@ public static class ContainerCodec
             Subpath = model.Subpath,
             CreatesSource = model.CreatesSource,
             External = model.IsExternal,
+            Data = (V1.DataUse)model.Data,
         };
         if (model.TmpfsMode is { } mode) proto.TmpfsMode = mode;
         return proto;
@@ -147,6 +148,7 @@ public static class ContainerCodec
         Subpath = proto.Subpath,
         CreatesSource = proto.CreatesSource,
         IsExternal = proto.External,
+        Data = InventoryCodec.Known((Model.Volumes.DataUse)proto.Data, "data"),
     };
 
     public static V1.VolumeStorage ToProto(this VolumeStorage model) =>

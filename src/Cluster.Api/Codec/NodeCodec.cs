@@ -37,7 +37,7 @@ public static class NodeCodec
         Certificate = FieldReader.Required(proto.Certificate, "certificate", ToModel),
     };
 
-    public static V1.NodeDescription ToProto(this NodeDescription model) => new()
+    public static V1.NodeDescription ToProto(this NodeDescription model) => new V1.NodeDescription
     {
         Hostname = model.Hostname,
         Os = model.Os,
@@ -53,23 +53,19 @@ public static class NodeCodec
         Encryption = model.Encryption?.ToProto(),
         DataPathAddress = model.DataPathAddress.ToString(),
         Grants = { model.AllowedPrivileges },
-        Volumes = { model.Volumes },
-        SharedVolumes = { model.SharedVolumes },
         CopiesVolumes = model.CopiesVolumes,
         SnapshotLack = model.SnapshotLack,
         PoolNearlyFull = model.IsPoolNearlyFull,
         TaskObstacle = model.TaskObstacle,
         MissingControllers = { model.MissingControllers },
         IdentifiesVolumes = model.IdentifiesVolumes,
-        HeldVolumes = { model.HeldVolumes.Select(VolumeIdentityCodec.ToProto) },
-        HasMoreVolumes = model.HasMoreVolumes,
         Generic = { model.Generic.Select(PolicyCodec.ToProto) },
         BridgeSubnet = model.BridgeSubnet.ToString(),
         RoutedSubnets = { model.RoutedSubnets.Select(static subnet => subnet.ToString()) },
         Attachments = { model.Attachments.Select(NetworkCodec.ToProto) },
         CsiDrivers = { model.CsiDrivers.Select(CsiCodec.ToProto) },
         CsiBoot = model.CsiBoot,
-    };
+    }.With(model.Inventory);
 
     public static NodeDescription ToModel(this V1.NodeDescription proto) => new()
     {
@@ -87,16 +83,13 @@ public static class NodeCodec
         Encryption = proto.Encryption?.ToModel(),
         DataPathAddress = FieldReader.OptionalAddress(proto.DataPathAddress, "data_path_address"),
         AllowedPrivileges = FieldReader.Texts(proto.Grants),
-        Volumes = FieldReader.Texts(proto.Volumes),
-        SharedVolumes = FieldReader.Texts(proto.SharedVolumes),
         CopiesVolumes = proto.CopiesVolumes,
         SnapshotLack = proto.SnapshotLack,
         IsPoolNearlyFull = proto.PoolNearlyFull,
         TaskObstacle = proto.TaskObstacle,
         MissingControllers = FieldReader.Texts(proto.MissingControllers),
         IdentifiesVolumes = proto.IdentifiesVolumes,
-        HeldVolumes = FieldReader.List(proto.HeldVolumes, "held_volumes", VolumeIdentityCodec.ToModel),
-        HasMoreVolumes = proto.HasMoreVolumes,
+        Inventory = InventoryCodec.InventoryOf(proto),
         Generic = FieldReader.List(proto.Generic, "generic", PolicyCodec.ToModel),
         BridgeSubnet = FieldReader.OptionalSubnet(proto.BridgeSubnet, "bridge_subnet"),
         RoutedSubnets = proto.RoutedSubnets.Select(static text => FieldReader.OptionalSubnet(text, "routed_subnets"))

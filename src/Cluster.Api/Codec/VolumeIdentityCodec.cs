@@ -23,12 +23,7 @@ public static class VolumeIdentityCodec
 
     public static HeldVolume ToModel(V1.HeldVolume proto)
     {
-        HeldVolumeKind kind = (HeldVolumeKind)proto.Kind;
-        if (!Enum.IsDefined(kind))
-        {
-            throw new CodecException("kind", $"{kind} is not known to this version");
-        }
-
+        HeldVolumeKind kind = InventoryCodec.Known((HeldVolumeKind)proto.Kind, "kind");
         return new(proto.Name, proto.Identity.ToModel(), kind) { Snapshot = proto.Snapshot, IsUnused = proto.IsUnused };
     }
 

@@ -56,8 +56,8 @@ internal sealed class BackupCatalog(IReadOnlyList<VolumeBackup> snapshots)
         }
 
         return snapshots
-            .Where(snapshot => snapshot.IsOfVolume && snapshot.Volume == volume.Name)
-            .Where(snapshot => volume.Id.Length > 0 && snapshot.About.Identity.IdText == volume.Id)
+            .Where(snapshot => snapshot.IsOfVolume && snapshot.Volume == volume.Host)
+            .Where(snapshot => volume.Id.Length > 0 && ClusterBackup.DataIdOf(snapshot) == volume.Id)
             .Where(snapshot => snapshot.TakenAt <= backup.Snapshots.Max(static one => one.TakenAt))
             .MaxBy(static snapshot => snapshot.TakenAt);
     }
@@ -81,14 +81,15 @@ internal sealed class BackupCatalog(IReadOnlyList<VolumeBackup> snapshots)
         HashSet<VolumeBackup> kept = [.. backups.SelectMany(static backup => backup.Snapshots)];
 
         VolumeBackup[] all = [.. snapshots.Where(one => one.Tags.Contains(ClusterBackup.ClusterTag + clusterId))];
-        foreach (IGrouping<string, VolumeBackup> volume in all.Where(static one => one.IsOfVolume).GroupBy(IdOf))
+        foreach (
+            IGrouping<string, VolumeBackup> volume in all.Where(static one => one.IsOfVolume)
+                .GroupBy(ClusterBackup.DataIdOf)
+        )
         {
             // Without an id, nothing tells a volume from its predecessor.
             kept.UnionWith(volume.Key.Length == 0 ? volume : policy.Select(volume, static one => one.TakenAt));
         }
 
         return [.. all.Where(snapshot => !kept.Contains(snapshot))];
-
-        static string IdOf(VolumeBackup snapshot) => snapshot.About.Identity.IdText;
     }
 }

@@ -37,28 +37,13 @@ internal sealed record BackupRecord(
     public byte[] ToJson() => JsonSerializer.SerializeToUtf8Bytes(this, BackupRecordJson.Default.BackupRecord);
 }
 
-/// <summary>A local volume of services.</summary>
-/// <param name="Name">The volume's name.</param>
-/// <param name="NodeId">The node that had it.</param>
-/// <param name="Node">That node's name.</param>
-/// <param name="Id">The id of its identity, or empty if that is not known.</param>
-/// <param name="Services">The services that use it.</param>
-/// <param name="Snapshot">The id of its restic snapshot, or empty if it was not saved.</param>
-internal sealed record SavedVolume(
-    string Name,
-    string NodeId,
-    string Node,
-    string Id,
-    IReadOnlyList<string> Services,
-    string Snapshot = ""
-);
-
 /// <param name="Name">The image's name, or empty if services know it only by its digest.</param>
 /// <param name="Digest">The image's digest.</param>
 internal sealed record SavedImage(string Name, string Digest);
 
 [JsonSourceGenerationOptions(
     WriteIndented = true,
+    UseStringEnumConverter = true,
     RespectNullableAnnotations = true,
     RespectRequiredConstructorParameters = true
 )]

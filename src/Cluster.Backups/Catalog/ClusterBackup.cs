@@ -6,7 +6,8 @@ namespace Cluster.Backups.Catalog;
 
 /// <summary>
 /// The restic snapshots of one run, which share its id as a tag. The state is written first and the record last, so a
-/// run that was cut off has no record. The tags are a stored format.
+/// run that was cut off has no record. A run that meets a deployment writes some parts again, and the last ones count.
+/// The tags are a stored format.
 /// </summary>
 internal sealed class ClusterBackup
 {
@@ -20,6 +21,9 @@ internal sealed class ClusterBackup
     public const string IdTag = "backup=";
     public const string ClusterTag = "cluster=";
 
+    /// <summary>Has the <see cref="SavedVolume.Id"/> of a place that has no identity.</summary>
+    public const string PlaceTag = "place=";
+
     private const string FileTag = "file=";
     private const string ErrorsTag = "errors=";
     private const string SnapshotsTag = "snapshots=";
@@ -30,8 +34,8 @@ internal sealed class ClusterBackup
     {
         Id = id;
         Snapshots = snapshots;
-        State = snapshots.First(IsState);
-        Images = snapshots.FirstOrDefault(static snapshot => snapshot.Tags.Contains(FileTag + ImagesFile));
+        State = snapshots.Last(IsState);
+        Images = snapshots.LastOrDefault(static snapshot => snapshot.Tags.Contains(FileTag + ImagesFile));
         Record = snapshots.FirstOrDefault(static snapshot => snapshot.Tags.Contains(FileTag + RecordFile));
     }
 
@@ -75,12 +79,14 @@ internal sealed class ClusterBackup
     public static string TagOfFile(string file) => FileTag + file;
 
     /// <summary>Returns the tags that tell a list how the run has ended, so that it need not read the record.</summary>
-    public static string[] TagsOf(BackupRecord record)
-    {
-        int images = record.Images.Count > 0 ? 1 : 0;
-        int others = 1 + images + record.Volumes.Count(static volume => volume.Snapshot.Length > 0);
-        return [TagOfFile(RecordFile), $"{ErrorsTag}{record.Errors.Count}", $"{SnapshotsTag}{others}"];
-    }
+    /// <param name="record">The run's record.</param>
+    /// <param name="snapshots">The number of the run's other snapshots.</param>
+    public static string[] TagsOf(BackupRecord record, int snapshots) =>
+        [TagOfFile(RecordFile), $"{ErrorsTag}{record.Errors.Count}", $"{SnapshotsTag}{snapshots}"];
+
+    /// <summary>Returns the <see cref="SavedVolume.Id"/> of a snapshot's data.</summary>
+    public static string DataIdOf(VolumeBackup snapshot) =>
+        BackupTags.ValueOf(snapshot.Tags, PlaceTag) ?? snapshot.About.Identity.IdText;
 
     private static int? NumberOf(VolumeBackup snapshot, string tag) =>
         int.TryParse(BackupTags.ValueOf(snapshot.Tags, tag), CultureInfo.InvariantCulture, out int number)

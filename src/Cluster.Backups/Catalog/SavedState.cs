@@ -7,6 +7,8 @@ using Cluster.Model.Objects;
 using Cluster.Model.States;
 using Google.Protobuf;
 using Grpc.Core;
+using DataInventory = Cluster.Model.Volumes.DataInventory;
+using ServiceVolumeNames = Cluster.Model.Volumes.ServiceVolumeNames;
 using VolumeClaim = Cluster.Model.Volumes.VolumeClaim;
 
 namespace Cluster.Backups.Catalog;
@@ -22,7 +24,8 @@ internal sealed class SavedState
     private readonly List<VolumeClaim> _claims = [];
     private readonly List<Revision> _revisions = [];
     private readonly List<StackRecord> _stacks = [];
-    private readonly Dictionary<ServiceId, int> _running = [];
+    private readonly List<TaskRecord> _tasks = [];
+    private readonly ILookup<ServiceId, TaskRecord> _running;
     private readonly List<NetworkRecord> _networks = [];
     private readonly List<SecretRecord> _files = [];
     private readonly Dictionary<string, ByteString> _secrets = [];
@@ -57,6 +60,10 @@ internal sealed class SavedState
         }
 
         _cluster = cluster ?? throw BackupCheck.Damaged(name, "it contains no cluster");
+        _running = _tasks
+            .Where(static task => task is { Status.State: TaskState.Running, DesiredState: TaskState.Running })
+            .ToLookup(static task => task.ServiceId);
+        Mounted = new ServiceVolumeNames(_services);
         _stacks.FindAll(static stack => stack.CloneInfo is not null).ForEach(LeaveOut);
     }
 
@@ -74,6 +81,12 @@ internal sealed class SavedState
     public IReadOnlyList<ServiceRecord> Services => _services;
 
     public IReadOnlyList<VolumeClaim> Claims => _claims;
+
+    /// <summary>The places in which <see cref="Services"/> keep data.</summary>
+    public DataInventory Data => field ??= DataWith([]);
+
+    /// <summary>The volumes of services, including those of clones.</summary>
+    public ServiceVolumeNames Mounted { get; }
 
     public IReadOnlyList<StackRecord> Stacks => _stacks;
 
@@ -108,7 +121,30 @@ internal sealed class SavedState
         return new SavedState(content.ToArray(), "of the cluster state");
     }
 
-    public int CountRunningTasks(ServiceId service) => _running.GetValueOrDefault(service);
+    /// <summary>Returns <see cref="Data"/> with the volumes that nodes have listed since.</summary>
+    public DataInventory DataWith(IEnumerable<Api.V1.NodeVolumes> listed) =>
+        new(InventoryCodec.Refresh(_nodes, listed), _services, _claims, _tasks);
+
+    public int CountRunningTasks(ServiceId service) => _running[service].Count();
+
+    public IEnumerable<TaskRecord> RunningTasksOf(ServiceId service) => _running[service];
+
+    /// <summary>Returns the data of services that a backup of this state lacks.</summary>
+    /// <param name="saved">What the backup has, or has failed to save.</param>
+    public IReadOnlyList<Omission> FindOmissions(IReadOnlyList<SavedVolume> saved)
+    {
+        ServiceRecord? job = BackupLabels.FindScheduledJob(_services);
+        BackupScope scope = job is null ? new BackupScope("", HasAllData: false) : BackupScope.Of(job.Spec);
+        ILookup<string, SavedVolume> byService = saved
+            .SelectMany(static volume => volume.Services.Select(service => (Service: service, Volume: volume)))
+            .ToLookup(static use => use.Service, static use => use.Volume);
+        return
+        [
+            .. scope.FindOmissions(Data, place =>
+                place.Services.SelectMany(name => byService[name]).Any(one => one.Covers(place))
+            ),
+        ];
+    }
 
     /// <summary>Returns the content of a secret, or null if there is none of this name.</summary>
     public ByteString? FindSecret(string name) => _secrets.GetValueOrDefault(name);
@@ -186,11 +222,7 @@ internal sealed class SavedState
 
                 break;
             case Row.RowOneofCase.Task:
-                if (row.Task.ToModel() is { Status.State: TaskState.Running, DesiredState: TaskState.Running } task)
-                {
-                    _running[task.ServiceId] = CountRunningTasks(task.ServiceId) + 1;
-                }
-
+                _tasks.Add(row.Task.ToModel());
                 break;
         }
     }

@@ -48,7 +48,7 @@ internal sealed class CloneCheck(
             if (!await volumes.IsMountedAsync(clone, volume, ct))
             {
                 await context.Output.WriteLineAsync(
-                    $"  not verified: volume {volume.Saved.Name}: its files are intact, but no task has used them"
+                    $"  not verified: {volume.Saved.Label}: its files are intact, but no task has used them"
                 );
             }
         }

@@ -1,12 +1,14 @@
 using Cluster.Backups.Catalog;
 using Cluster.Backups.Restoring;
 using Cluster.Backups.Scheduling;
+using Cluster.Model.Backups;
 using Cluster.Model.Csi;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 using Cluster.Model.Validation;
+using Cluster.Model.Volumes;
 
 namespace Cluster.Backups.Drills;
 
@@ -37,12 +39,24 @@ internal sealed class DrillPlan
         _nodes = [.. nodes.Where(static node => BackupSchedule.FindObstacle(node) is null)];
 
         HashSet<string> members = [.. group.Services.Select(static service => service.Spec.Name)];
-        PlaceVolumes(saved.Where(volume => members.Overlaps(volume.Services)));
-        foreach (ServiceRecord service in group.Services)
+        DrillMounts mounts = new(state, saved);
+        ServiceRecord[] services = [.. group.Services.Select(mounts.Convert)];
+        PlaceVolumes(mounts.Volumes);
+        foreach (ServiceRecord service in services)
         {
             _gaps.AddRange(FindGaps(service).Select(gap => $"service {service.Spec.Name}: {gap}"));
         }
 
+        // No spec shows the volumes of an image, or a writable layer.
+        IEnumerable<Omission> unseen = state
+            .FindOmissions(saved)
+            .Where(one =>
+                services.Any(service =>
+                    service.Spec.Name == one.User.Service
+                    && DataInventory.MountAt(service.Spec, one.User.Target) is null
+                )
+            );
+        _gaps.AddRange(unseen.Select(static one => $"not in the backup: {one.Place.Describe(one.User)}"));
         if (group.Neighbors.Length > 0)
         {
             _gaps.Add($"{group.Neighbors}: connected to {group.Name}, but not named in this drill");
@@ -50,7 +64,7 @@ internal sealed class DrillPlan
 
         ServiceSpec[] started =
         [
-            .. group.Services.Where(one => FindReasonNotToStart(one) is null).Select(static one => one.Spec),
+            .. services.Where(one => FindReasonNotToStart(one) is null).Select(static one => one.Spec),
         ];
         HashSet<NetworkId> networks =
         [
@@ -77,9 +91,6 @@ internal sealed class DrillPlan
 
     /// <summary>Null unless the drill's command runs in this clone.</summary>
     public string? CommandService { get; }
-
-    public static bool IsBackedUp(Mount mount) =>
-        mount is { Type: MountType.Volume, Source.Length: > 0, Storage: null };
 
     /// <summary>The volumes of a node stay together. Those whose node is still there choose first.</summary>
     private void PlaceVolumes(IEnumerable<SavedVolume> volumes)
@@ -141,9 +152,9 @@ internal sealed class DrillPlan
 
     private bool LacksData(ServiceSpec service, Mount mount)
     {
-        if (!IsBackedUp(mount))
+        if (!mount.IsNamedVolume())
         {
-            return mount.Type is not (MountType.Tmpfs or MountType.Image);
+            return mount is { Type: not (MountType.Tmpfs or MountType.Image), Data: not DataUse.Scratch };
         }
 
         bool isTemplate = mount.Source.Contains(TextRules.Placeholder, StringComparison.Ordinal);

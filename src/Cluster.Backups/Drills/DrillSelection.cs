@@ -3,6 +3,7 @@ using Cluster.Model.Backups;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
+using Cluster.Model.Volumes;
 
 namespace Cluster.Backups.Drills;
 
@@ -122,7 +123,7 @@ internal sealed record DrillSelection(
             .. service.Spec.DependsOn.Select(static dependency => $"service {dependency.Service}"),
             .. service.Spec.Networks.Select(static network => $"network {network.Name}"),
             .. service
-                .Spec.Container.Mounts.Where(DrillPlan.IsBackedUp)
+                .Spec.Container.Mounts.Where(static mount => mount.IsNamedVolume() || mount.IsDataPath())
                 .Select(static mount => $"volume {mount.Source}"),
         ];
 }

@@ -1,6 +1,7 @@
 using System.Formats.Tar;
 using Cluster.Backups.Catalog;
 using Cluster.Backups.Restoring;
+using Cluster.Backups.Volumes;
 using Cluster.Model.Objects;
 
 namespace Cluster.Backups.Drills;
@@ -9,6 +10,9 @@ namespace Cluster.Backups.Drills;
 internal static class DrillSource
 {
     private const int OldAfterDays = 2;
+
+    /// <summary>After this time, a volume that was emptied counts as empty on purpose.</summary>
+    private static readonly TimeSpan EmptyIsSuspectFor = TimeSpan.FromDays(7);
 
     /// <summary>Unlike a restore, a drill must not pass over a damaged backup to an earlier one.</summary>
     public static ClusterBackup Choose(BackupCatalog catalog, string clusterId, string? id)
@@ -52,6 +56,35 @@ internal static class DrillSource
         }
     }
 
+    /// <summary>Returns a recent backup in which a place had data, if its own snapshot has none.</summary>
+    public static VolumeBackup? FindEarlierData(BackupCatalog catalog, ClusterBackup backup, VolumeBackup snapshot)
+    {
+        if (snapshot.About.SizeBytes != 0)
+        {
+            return null;
+        }
+
+        ClusterBackup[] earlier =
+        [
+            .. catalog.Backups.Where(one =>
+                one.ClusterId == backup.ClusterId && one.State.TakenAt < backup.State.TakenAt
+            ),
+        ];
+        IEnumerable<ClusterBackup> recent = earlier
+            .Where(one => backup.State.TakenAt - one.State.TakenAt <= EmptyIsSuspectFor)
+            .Union(earlier.TakeLast(1));
+
+        // Each node of a global service has a volume of the same name, and a new volume has a new id.
+        HashSet<string> neighbors = [.. backup.Snapshots.Where(one => one != snapshot).Select(ClusterBackup.DataIdOf)];
+        return recent
+            .SelectMany(static one => one.Snapshots)
+            .LastOrDefault(one =>
+                one.Volume == snapshot.Volume
+                && one.About.SizeBytes > 0
+                && !neighbors.Contains(ClusterBackup.DataIdOf(one))
+            );
+    }
+
     public static async Task<RestoreSource> ReadAsync(
         LocalRepository repository,
         BackupCatalog catalog,
@@ -70,7 +103,7 @@ internal static class DrillSource
             { } lost
         )
         {
-            throw new CliException($"backup {backup.Id} lacks volume {lost.Name} of {lost.Node}");
+            throw new CliException($"backup {backup.Id} lacks {lost.Label} of {lost.Node}");
         }
 
         // Loading the images would give production's tags their old meaning. restic checks each byte that it reads.

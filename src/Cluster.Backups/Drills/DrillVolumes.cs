@@ -31,11 +31,11 @@ internal sealed class DrillVolumes(
         {
             try
             {
-                await RestoreAsync(clone, volume.Saved, await FindNodeAsync(clone, volume, ct), ct);
+                await RestoreAsync(clone, volume, await FindNodeAsync(clone, volume, ct), ct);
             }
             catch (Exception e) when (!ct.IsCancellationRequested && ErrorText.Describe(e) is { } error)
             {
-                throw new CliException($"volume {volume.Saved.Name} was not restored on {volume.Node.Name}: {error}");
+                throw new CliException($"{volume.Saved.Label} was not restored on {volume.Node.Name}: {error}");
             }
         }
 
@@ -62,7 +62,7 @@ internal sealed class DrillVolumes(
         Model.Objects.NodeRecord[] nodes = [.. (await daemon.ListNodesAsync(ct)).Select(static node => node.ToModel())];
         return volumes.All(volume =>
             nodes.Any(node =>
-                node.Id == volume.Node.Id && node.Description.Volumes.Contains(clone.NameOf(volume.Saved.Name))
+                node.Id == volume.Node.Id && node.Description.Inventory.Has(clone.NameOf(volume.Saved.Name))
             )
         );
     }
@@ -88,10 +88,18 @@ internal sealed class DrillVolumes(
         }
     }
 
-    private async Task RestoreAsync(PendingClone clone, SavedVolume volume, VolumeNode node, CancellationToken ct)
+    private async Task RestoreAsync(PendingClone clone, DrillVolume placed, VolumeNode node, CancellationToken ct)
     {
+        SavedVolume volume = placed.Saved;
         VolumeBackup snapshot = source.SnapshotOf(volume);
-        DownloadProgress meter = new(context, volume.Name, snapshot.About.SizeBytes);
+        if (DrillSource.FindEarlierData(source.Catalog, source.Backup, snapshot) is { } earlier)
+        {
+            throw new CliException(
+                $"it is empty, but had {HumanText.DecimalSize(earlier.About.SizeBytes!.Value)} in the backup of {HumanText.Minute(earlier.Time)}"
+            );
+        }
+
+        DownloadProgress meter = new(context, volume.Host, snapshot.About.SizeBytes);
         RepositoryClient client = new(daemon, context, repository);
         await using StagedRestore staged = await client.DownloadAsync(
             snapshot,
@@ -101,8 +109,20 @@ internal sealed class DrillVolumes(
             ct
         );
         await staged.CommitAsync(keepAs: null, clone.VolumeLabels, ct);
+        bool canMeasure = placed.Node.Description.FeatureLevel >= Model.FeatureLevels.Fourth;
+        if (canMeasure && snapshot.About.SizeBytes > 0 && await IsEmptyAsync(node, clone.NameOf(volume.Name), ct))
+        {
+            throw new CliException("it had data when it was saved, and has come back empty");
+        }
+
         string size = snapshot.About.SizeBytes is { } bytes ? $" ({HumanText.DecimalSize(bytes)})" : "";
-        await context.Output.WriteLineAsync($"  volume {volume.Name}{size} is restored on {node.Name}");
+        await context.Output.WriteLineAsync($"  {volume.Label}{size} is restored on {node.Name}");
+    }
+
+    private static async Task<bool> IsEmptyAsync(VolumeNode node, string volume, CancellationToken ct)
+    {
+        VolumeRequest request = new() { Action = VolumeAction.Measure, Places = { volume } };
+        return PlaceSizes.Parser.ParseFrom(await node.AskAsync(request, ct)).Bytes.GetValueOrDefault(volume) == 0;
     }
 
     private async Task<VolumeNode> FindNodeAsync(PendingClone clone, DrillVolume volume, CancellationToken ct)

@@ -200,22 +200,27 @@ internal sealed class ClusterRestore(
         IReadOnlyList<NodeRecord> nodes = await newNodes.WaitAsync(ct);
         List<ServiceRecord> services = await _cluster.ListServicesAsync(ct);
         RestorePlan plan = Plan(source, nodes, progress, services);
-        Labels successors = Labels.From(
-            plan.Successions.Select(static one => KeyValuePair.Create(one.Old.Id.ToString(), one.Successor))
-        );
+        Labels successors = plan.ListSuccessors();
         await _cluster.ChangeRestoreAsync(now => now with { Successors = successors }, ct);
         await _cluster.ApplyAsync(plan, services, ct);
 
-        using (VolumeRestores volumes = new(daemon, context, source, options))
-        {
-            await volumes.RunAsync(plan, progress, ct);
-        }
-
+        using VolumeRestores volumes = new(daemon, context, source, options);
+        await volumes.RunAsync(plan, progress, ct);
         await _cluster.ChangeRestoreAsync(static now => now with { HasData = true }, ct);
         await context.Output.WriteLineAsync("Starting the services");
-        await new ServiceRevival(daemon, context, source, options).WaitAsync(plan, ct);
+        ServiceRevival revival = new(daemon, context, source, options);
+        await revival.WaitAsync(plan, ct);
+        IReadOnlyList<string> gaps = await revival.FindGapsAsync(plan, ct);
+        await volumes.RemoveSeedsAsync(plan, ct);
         await _cluster.ChangeRestoreAsync(static _ => null, ct);
-        await context.Output.WriteLineAsync($"Backup {source.Backup.Id} is restored: the services run on their data.");
+        string outcome =
+            gaps.Count == 0 ? ": the services run on their data." : ", but not all services have their data:";
+        await context.Output.WriteLineAsync($"Backup {source.Backup.Id} is restored{outcome}");
+        foreach (string gap in gaps)
+        {
+            await context.Output.WriteLineAsync($"  {gap}");
+        }
+
         await AdviseAsync(source, services);
     }
 

@@ -21,6 +21,11 @@ internal sealed class RestoreReport(CliContext context, RestoreSource source)
             Warn($"the backup is not complete: {error}");
         }
 
+        foreach (Model.Backups.Omission omission in source.Omissions)
+        {
+            Warn($"not in the backup: {omission.Place.Describe(omission.User)}");
+        }
+
         int newer = source.Catalog.Backups.Count(other =>
             other.ClusterId == backup.ClusterId && other.State.TakenAt > backup.State.TakenAt
         );
@@ -40,14 +45,17 @@ internal sealed class RestoreReport(CliContext context, RestoreSource source)
             context.Output.WriteLine($"  node {old.Name} -> {successor}{labels}");
         }
 
-        foreach ((SavedVolume volume, string node) in plan.Volumes)
+        foreach (VolumePlacement placement in plan.Volumes)
         {
+            (SavedVolume volume, string node) = placement;
+            bool isRenamed = placement.Name != volume.Name && volume.Kind != Model.Volumes.PlaceKind.Anonymous;
+            string name = isRenamed ? $", as {placement.Name}" : "";
             VolumeBackup snapshot = source.SnapshotOf(volume);
             string size = snapshot.About.SizeBytes is { } bytes ? $" ({HumanText.DecimalSize(bytes)})" : "";
             string age = source.Backup.Snapshots.Contains(snapshot)
                 ? ""
                 : $", from an earlier backup of {HumanText.Minute(snapshot.Time)}";
-            context.Output.WriteLine($"  volume {volume.Name} of {volume.Node}{size} -> {node}{age}");
+            context.Output.WriteLine($"  {volume.Label} of {volume.Node}{size} -> {node}{name}{age}");
         }
 
         foreach (ServiceRecord service in plan.Services)

@@ -15,6 +15,9 @@ internal sealed record RestoreSource(ClusterBackup Backup, SavedState State, Bac
     /// <summary>The volumes to restore, each with a snapshot that the repository has.</summary>
     public IReadOnlyList<SavedVolume> Volumes { get; private init; } = [];
 
+    /// <summary>The data of services that the backup has not tried to save.</summary>
+    public IReadOnlyList<Omission> Omissions { get; } = State.FindOmissions(Record.Volumes);
+
     public static async Task<RestoreSource> ReadAsync(
         LocalRepository repository,
         string? id,
@@ -85,7 +88,7 @@ internal sealed record RestoreSource(ClusterBackup Backup, SavedState State, Bac
         {
             VolumeBackup snapshot = Catalog.FindSnapshot(Backup, volume)
                 ?? throw new CliException(
-                    $"the repository has no backup of volume {volume.Name} of {volume.Node}: choose another backup, "
+                    $"the repository has no backup of {volume.Label} of {volume.Node}: choose another backup, "
                         + $"or continue without it with --skip-volume {volume.Name}"
                 );
             volumes.Add(volume with { Snapshot = snapshot.Id });

@@ -89,7 +89,7 @@ internal sealed class RestoredCluster(DaemonConnection daemon, CliContext contex
         }
     }
 
-    /// <summary>Gives the nodes the labels of the plan, and the services its constraints.</summary>
+    /// <summary>Gives the nodes the labels of the plan, and the services its constraints and forced updates.</summary>
     public async Task ApplyAsync(RestorePlan plan, IReadOnlyList<ServiceRecord> before, CancellationToken ct)
     {
         foreach (NodeRecord node in plan.Nodes)
@@ -104,7 +104,7 @@ internal sealed class RestoredCluster(DaemonConnection daemon, CliContext contex
                 await ServiceChange.UpdateAsync(
                     daemon,
                     service.Id.ToString(),
-                    spec => spec with { Placement = service.Spec.Placement },
+                    spec => spec with { Placement = service.Spec.Placement, ForceUpdate = service.Spec.ForceUpdate },
                     ct
                 );
             }

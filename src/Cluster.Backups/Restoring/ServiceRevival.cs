@@ -65,6 +65,40 @@ internal sealed class ServiceRevival(
         }
     }
 
+    /// <summary>Returns a line for each place whose data the services had, and do not have now.</summary>
+    public async Task<IReadOnlyList<string>> FindGapsAsync(RestorePlan plan, CancellationToken ct)
+    {
+        Dictionary<NodeId, string> nodes = (await _cluster.ListNodesAsync(ct)).ToDictionary(
+            static node => node.Id,
+            static node => node.Name
+        );
+        ILookup<ServiceId, string?> runsOn = (await ListTasksAsync(ct))
+            .Where(static task => task.IsReady)
+            .ToLookup(static task => task.ServiceId, task => nodes.GetValueOrDefault(task.NodeId));
+
+        // Only a claim takes a task to its data.
+        IEnumerable<string> unused =
+            from placement in plan.Volumes
+            where !plan.IsClaimed(placement.Volume)
+            from service in source.State.Services
+            where placement.Volume.Services.Contains(service.Spec.Name) && !service.Spec.Mode.IsJob()
+            where source.State.RunningTasksOf(service.Id).Any(task => task.NodeId.ToString() == placement.Volume.NodeId)
+            where !runsOn[service.Id].Contains(placement.Node)
+            select $"service {service.Spec.Name} does not run on {placement.Node}, which has its {placement.Volume.Label}";
+        return
+        [
+            .. source
+                .Omissions.Where(static one => one.IsOnNode)
+                .Select(static one => $"not in the backup: {one.Place.Describe(one.User)}"),
+            .. source
+                .Record.Volumes.Where(volume =>
+                    plan.Volumes.All(one => one.Volume.Host != volume.Host || one.Volume.NodeId != volume.NodeId)
+                )
+                .Select(static volume => $"not restored: {volume.Label} of {volume.Node}"),
+            .. unused,
+        ];
+    }
+
     private static string Describe(IEnumerable<Shortage> shortages) =>
         string.Join("; ", shortages.Select(static one => $"service {one.Service}: {one.Reason}"));
 

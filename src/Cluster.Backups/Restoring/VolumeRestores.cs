@@ -5,13 +5,15 @@ using Cluster.Backups.Volumes;
 using Cluster.Client.Volumes;
 using Cluster.Model.Backups;
 using PendingRestore = Cluster.Model.Backups.PendingRestore;
+using PlaceKind = Cluster.Model.Volumes.PlaceKind;
 using VolumeSnapshotNames = Cluster.Model.Volumes.VolumeSnapshotNames;
 
 namespace Cluster.Backups.Restoring;
 
 /// <summary>
 /// Restores the volumes of a plan, and points the claims of their services at them. A volume appears only when it is
-/// whole, and a volume of its name that the node already has becomes a snapshot.
+/// whole, and a volume of its name that the node already has becomes a snapshot. The same holds for a bind mount, whose
+/// earlier files stay beside it. An anonymous volume returns as a seed (see <see cref="Model.Volumes.RestoredVolumes"/>).
 /// </summary>
 internal sealed class VolumeRestores(
     DaemonConnection daemon,
@@ -57,7 +59,7 @@ internal sealed class VolumeRestores(
                     }
                     catch (Exception e) when (!ct.IsCancellationRequested && ErrorText.Describe(e) is { } error)
                     {
-                        errors.Enqueue(($"{placement.Volume.Name} on {placement.Node}", error));
+                        errors.Enqueue(($"{placement.Volume.Label} on {placement.Node}", error));
                     }
                 }
             );
@@ -73,10 +75,22 @@ internal sealed class VolumeRestores(
             IGrouping<string, string>[] causes = [.. errors.GroupBy(static one => one.Cause, static one => one.Volume)];
             bool isGeneral = causes.Length == 1 && errors.Count == wanted.Length && wanted.Length > 1;
             IEnumerable<string> parts = causes.Select(static cause =>
-                $"volume {string.Join(" and ", cause)} was not restored: {cause.Key}"
+                $"{string.Join(" and ", cause)} was not restored: {cause.Key}"
             );
             string advice = isGeneral ? "" : "; --skip-volume continues without a volume";
             throw new CliException(string.Join("; ", parts) + advice);
+        }
+    }
+
+    /// <summary>Once the services run, their next tasks must start with new anonymous volumes, as always.</summary>
+    public async Task RemoveSeedsAsync(RestorePlan plan, CancellationToken ct)
+    {
+        foreach (VolumePlacement placement in plan.Volumes.Where(static one => one.Volume.Kind == PlaceKind.Anonymous))
+        {
+            if (await FindNodeAsync(placement, ct) is var node && node.Find(placement.Name) is not null)
+            {
+                await VolumeRemoval.RemoveAsync(node, placement.Name, ct);
+            }
         }
     }
 
@@ -102,24 +116,34 @@ internal sealed class VolumeRestores(
     {
         (SavedVolume volume, string nodeName) = placement;
         VolumeNode node = await FindNodeAsync(placement, ct);
-        bool exists = node.Find(volume.Name) is { Path.Length: > 0 };
+        bool isPath = volume.Kind == PlaceKind.Path;
+        bool exists = isPath || node.Find(placement.Name) is { Path.Length: > 0 };
+        string subject = char.ToUpperInvariant(volume.Label[0]) + volume.Label[1..];
         if (exists && progress.Volumes.Get(volume.Snapshot) == nodeName)
         {
-            await context.Output.WriteLineAsync($"Volume {volume.Name} is already restored on {nodeName}");
+            await context.Output.WriteLineAsync($"{subject} is already restored on {nodeName}");
             return;
         }
 
         VolumeBackup snapshot = source.SnapshotOf(volume);
         string? keepAs = exists ? VolumeSnapshotNames.BeforeRestore(context.Time.GetUtcNow()) : null;
-        await context.Output.WriteLineAsync($"Restoring volume {volume.Name} on {nodeName}");
-        DownloadProgress meter = new(context, volume.Name, snapshot.About.SizeBytes);
-        await using (StagedRestore staged = await client.DownloadAsync(snapshot, node, volume.Name, meter.Report, ct))
+        await context.Output.WriteLineAsync($"Restoring {volume.Label} on {nodeName}");
+        DownloadProgress meter = new(context, volume.Host, snapshot.About.SizeBytes);
+        string kept;
+        await using (
+            StagedRestore staged = await client.DownloadAsync(
+                snapshot,
+                node,
+                isPath ? "" : placement.Name,
+                meter.Report,
+                ct
+            )
+        )
         {
-            await staged.CommitAsync(keepAs, ct);
+            kept = await CommitAsync(staged, placement, keepAs, ct);
         }
 
-        string kept = keepAs is null ? "" : $"; the snapshot {keepAs} keeps the files that it had there";
-        await context.Output.WriteLineAsync($"Restored volume {volume.Name} on {nodeName}{kept}");
+        await context.Output.WriteLineAsync($"Restored {volume.Label} on {nodeName}{kept}");
         await _recording.WaitAsync(ct);
         try
         {
@@ -134,9 +158,42 @@ internal sealed class VolumeRestores(
         }
     }
 
+    /// <returns>The end of a sentence that says where the earlier files are, or an empty text.</returns>
+    private async Task<string> CommitAsync(
+        StagedRestore staged,
+        VolumePlacement placement,
+        string? keepAs,
+        CancellationToken ct
+    )
+    {
+        switch (placement.Volume.Kind)
+        {
+            case PlaceKind.Path:
+                string aside = await staged.DeliverAsync(placement.Name, placement.Volume.IsFile, keepAs!, ct);
+                return aside.Length == 0 ? "" : $"; {aside} keeps the files that it had there";
+            case PlaceKind.Anonymous:
+                await staged.CommitAsync(keepAs, Model.Specs.Labels.Empty, ct);
+
+                // The task goes to the node that has reported its seed.
+                while (!(await _cluster.ListNodesAsync(ct)).Exists(HasSeed))
+                {
+                    await Task.Delay(RestoredCluster.PollPeriod, context.Time, ct);
+                }
+
+                return "";
+            default:
+                await staged.CommitAsync(keepAs, ct);
+                return keepAs is null ? "" : $"; the snapshot {keepAs} keeps the files that it had there";
+        }
+
+        bool HasSeed(Model.Objects.NodeRecord node) =>
+            node.Name == placement.Node && node.Description.Inventory.Has(placement.Name);
+    }
+
     private async Task<VolumeNode> FindNodeAsync(VolumePlacement placement, CancellationToken ct)
     {
-        ListNodeVolumesRequest request = new() { Volume = placement.Volume.Name, Node = placement.Node };
+        string volume = placement.Volume.Kind == PlaceKind.Path ? placement.Volume.Host : placement.Name;
+        ListNodeVolumesRequest request = new() { Volume = volume, Node = placement.Node };
         VolumeNode node = (await VolumeNode.ListAsync(daemon, request, ct))[0];
         return node.Found.Error.Length == 0 ? node : throw new CliException(node.Found.Error);
     }
@@ -146,7 +203,7 @@ internal sealed class VolumeRestores(
     {
         SavedVolume volume = placement.Volume;
         IEnumerable<Model.Volumes.VolumeClaimKey> keys = source
-            .State.Claims.Where(claim => claim.Key.Volume == volume.Name && claim.NodeId.ToString() == volume.NodeId)
+            .State.Claims.Where(claim => volume.Covers(claim.Key.Volume) && claim.NodeId.ToString() == volume.NodeId)
             .Select(static claim => claim.Key)
             .Where(key => volume.Services.Contains(key.Service));
         foreach (Model.Volumes.VolumeClaimKey key in keys)
@@ -169,7 +226,7 @@ internal sealed class VolumeRestores(
 
             AdoptVolumeRequest request = new()
             {
-                Name = volume.Name,
+                Name = key.Volume,
                 Node = placement.Node,
                 FormerNode = claim.NodeId,
             };

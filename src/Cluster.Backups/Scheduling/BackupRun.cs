@@ -1,11 +1,10 @@
-using System.Collections.Concurrent;
 using Cluster.Backups.Catalog;
 using Cluster.Backups.Volumes;
 
 namespace Cluster.Backups.Scheduling;
 
 /// <summary>
-/// Makes one cluster backup: the state, the images and volumes that this state needs, and last the record. A part that
+/// Makes one cluster backup: the state, the images and data that this state needs, and last the record. A part that
 /// fails does not stop the others, but it fails the run, and then nothing expires.
 /// </summary>
 internal sealed class BackupRun(
@@ -16,33 +15,43 @@ internal sealed class BackupRun(
     LocalRepository repository
 )
 {
-    private const int MaxNodesAtOnce = 4;
+    private const int MaxAttempts = 3;
+
+    /// <summary>How long the next attempt waits for the end of a deployment.</summary>
+    private static readonly TimeSpan DeploymentTimeout = TimeSpan.FromMinutes(5);
+
+    private static readonly TimeSpan PollPeriod = TimeSpan.FromSeconds(2);
 
     private readonly string _id = daemon.NewName()[^8..];
-    private readonly ConcurrentQueue<string> _errors = [];
+    private readonly List<string> _errors = [];
+    private SavedState _state = state;
 
-    private string[] Tags => [ClusterBackup.IdTag + _id, ClusterBackup.ClusterTag + state.ClusterId];
+    private string[] Tags => [ClusterBackup.IdTag + _id, ClusterBackup.ClusterTag + _state.ClusterId];
 
     /// <exception cref="CliException">The backup is not complete, or old ones could not be deleted.</exception>
     public async Task RunAsync(CancellationToken ct)
     {
-        BackupCatalog before = await repository.OpenAsync(ct);
-        await WriteAsync(ClusterBackup.StateFile, output => output.WriteAsync(state.Content, ct).AsTask(), ct);
-        await context.Output.WriteLineAsync($"Saved the cluster state, with {state.Services.Count} services");
-
-        IReadOnlyList<SavedImage> images = await SaveImagesAsync(before, ct);
-        SavedVolume[] saved = await SaveVolumesAsync(ct);
-        BackupCatalog after = await repository.ListAsync(ct);
-        RolledBackStacks rolledBack = new(state, await SavedState.ReadAsync(daemon, ct));
-        SavedVolume[] volumes = [.. saved.Select(volume => Confirm(volume, after, rolledBack))];
-
-        BackupRecord record = new(BackupRecord.CurrentFormat, volumes, images, [.. _errors]);
+        (IReadOnlyList<SavedImage> images, IReadOnlyList<PlaceResult> saved) = await SaveAsync(ct);
+        VolumeBackup[] own =
+        [
+            .. (await repository.ListAsync(ct)).Snapshots.Where(one => one.Tags.Contains(ClusterBackup.IdTag + _id)),
+        ];
+        PlaceResult[] results = [.. saved.Select(result => Confirm(result, own))];
+        _errors.AddRange(results.Select(static result => result.Error).OfType<string>());
+        BackupRecord record = new(
+            BackupRecord.CurrentFormat,
+            [.. results.Select(static one => one.Volume)],
+            images,
+            _errors
+        );
         await repository.WriteAsync(
             ClusterBackup.RecordFile,
-            [.. Tags, .. ClusterBackup.TagsOf(record)],
+            [.. Tags, .. ClusterBackup.TagsOf(record, own.Length)],
             output => output.WriteAsync(record.ToJson(), ct).AsTask(),
             ct
         );
+        IReadOnlyList<Model.Backups.Omission> omissions = _state.FindOmissions(record.Volumes);
+        await DataReport.PrintOmissionsAsync(context.Output, omissions, _state.Nodes, _state.Mounted);
         if (record.Errors.Count > 0)
         {
             throw new CliException(
@@ -50,8 +59,50 @@ internal sealed class BackupRun(
             );
         }
 
-        await context.Output.WriteLineAsync($"Backup {_id} is complete");
+        await context.Output.WriteLineAsync(
+            $"Backup {_id} is complete{(omissions.Count > 0 ? ", except for what is left out" : "")}"
+        );
         await ExpireAsync(ct);
+    }
+
+    private async Task<(IReadOnlyList<SavedImage> Images, IReadOnlyList<PlaceResult> Places)> SaveAsync(
+        CancellationToken ct
+    )
+    {
+        BackupCatalog before = await repository.OpenAsync(ct);
+        DataBackup data = new(daemon, context, schedule, Tags);
+        for (int attempt = 1; ; attempt++)
+        {
+            _errors.Clear();
+            await WriteAsync(ClusterBackup.StateFile, output => output.WriteAsync(_state.Content, ct).AsTask(), ct);
+            await context.Output.WriteLineAsync($"Saved the cluster state, with {_state.Services.Count} services");
+            IReadOnlyList<SavedImage> images = await SaveImagesAsync(before, ct);
+            DataAttempt saved = await data.SaveAsync(_state, isLastAttempt: attempt == MaxAttempts, ct);
+            if (saved.Changed.Count == 0)
+            {
+                return (images, saved.Results);
+            }
+
+            string names = string.Join(", ", saved.Changed.Select(static group => group.Name));
+            await context.Output.WriteLineAsync($"{names} changed meanwhile, so the state is saved again");
+            _state = await WaitForDeploymentsAsync(saved.Changed, ct);
+        }
+    }
+
+    private async Task<SavedState> WaitForDeploymentsAsync(IReadOnlyList<BackupGroup> groups, CancellationToken ct)
+    {
+        long started = context.Time.GetTimestamp();
+        while (true)
+        {
+            SavedState now = await SavedState.ReadAsync(daemon, ct);
+            bool isChanging = groups.Any(group => group.IsChangingIn(now) || group.FindRolledBack(now) is not null);
+            if (!isChanging || context.Time.GetElapsedTime(started) >= DeploymentTimeout)
+            {
+                return now;
+            }
+
+            await Task.Delay(PollPeriod, context.Time, ct);
+        }
     }
 
     private Task WriteAsync(string file, Func<Stream, Task> writeAsync, CancellationToken ct) =>
@@ -59,7 +110,7 @@ internal sealed class BackupRun(
 
     private async Task<IReadOnlyList<SavedImage>> SaveImagesAsync(BackupCatalog catalog, CancellationToken ct)
     {
-        ImageSelection selection = new(daemon, context, state);
+        ImageSelection selection = new(daemon, context, _state);
         try
         {
             IReadOnlyList<SavedImage> images = await selection.GatherAsync(
@@ -68,7 +119,7 @@ internal sealed class BackupRun(
             );
             foreach (string error in selection.Errors)
             {
-                _errors.Enqueue(error);
+                _errors.Add(error);
             }
 
             if (images.Count > 0)
@@ -81,14 +132,14 @@ internal sealed class BackupRun(
         }
         catch (Exception e) when (!ct.IsCancellationRequested && ErrorText.Describe(e) is { } error)
         {
-            _errors.Enqueue($"images: {error}");
+            _errors.Add($"images: {error}");
             return [];
         }
     }
 
     private async Task<IReadOnlyList<SavedImage>> ReadEarlierImagesAsync(BackupCatalog catalog, CancellationToken ct)
     {
-        ClusterBackup? last = catalog.Backups.LastOrDefault(one => one.IsComplete && one.ClusterId == state.ClusterId);
+        ClusterBackup? last = catalog.Backups.LastOrDefault(one => one.IsComplete && one.ClusterId == _state.ClusterId);
         if (last is not { Images: not null, Record: { } record })
         {
             return [];
@@ -97,97 +148,24 @@ internal sealed class BackupRun(
         return BackupRecord.Parse(await repository.ReadAsync(record, ClusterBackup.RecordFile, ct), last.Id).Images;
     }
 
-    /// <summary>A node saves one volume at a time, because the snapshot of each may be a full copy.</summary>
-    private async Task<SavedVolume[]> SaveVolumesAsync(CancellationToken ct)
-    {
-        IReadOnlyList<SelectedVolume> selected = await VolumeSelection.FindAsync(daemon, state, ct);
-        ConcurrentQueue<SavedVolume> volumes = [];
-        await Parallel.ForEachAsync(
-            selected.GroupBy(static one => one.Volume.NodeId),
-            new ParallelOptions { MaxDegreeOfParallelism = MaxNodesAtOnce, CancellationToken = ct },
-            async (ofNode, token) =>
-            {
-                foreach (SelectedVolume one in ofNode)
-                {
-                    volumes.Enqueue(await SaveVolumeAsync(one, token));
-                }
-            }
-        );
-        return [.. volumes.OrderBy(static volume => volume.Name, StringComparer.Ordinal)];
-    }
-
-    private async Task<SavedVolume> SaveVolumeAsync(SelectedVolume selected, CancellationToken ct)
-    {
-        SavedVolume volume = selected.Volume;
-        if (selected.Obstacle is { } obstacle)
-        {
-            return Fail(volume, obstacle);
-        }
-
-        BackupSettings settings = new()
-        {
-            Series = ClusterBackup.Series,
-            Tags = Tags,
-            Timeout = schedule.Timeout,
-        };
-        try
-        {
-            // Where the name is enough, the job follows a volume that moves meanwhile.
-            string? node = selected.HasNamesake ? volume.NodeId : null;
-            RepositoryClient client = new(daemon, context, schedule.Repository);
-            BackupResult result = await client.BackUpAsync(volume.Name, node, settings, ct);
-            if (result.ShortId.Length == 0)
-            {
-                return Fail(volume, "restic has reported no snapshot");
-            }
-
-            await context.Output.WriteLineAsync($"Saved volume {volume.Name} of {volume.Node}");
-            return volume with { Snapshot = result.ShortId };
-        }
-        catch (Exception e) when (!ct.IsCancellationRequested && ErrorText.Describe(e) is { } error)
-        {
-            return Fail(volume, error);
-        }
-    }
-
     /// <summary>Only a snapshot that this manager sees, and that has the expected data, counts.</summary>
-    private SavedVolume Confirm(SavedVolume volume, BackupCatalog catalog, RolledBackStacks rolledBack)
+    private PlaceResult Confirm(PlaceResult result, VolumeBackup[] own)
     {
-        if (volume.Snapshot.Length == 0)
+        SavedVolume volume = result.Volume;
+        if (result.Error is not null)
         {
-            return volume;
+            return result;
         }
 
-        if (rolledBack.FindUserOf(volume) is { } stack)
+        if (Array.Find(own, one => one.Id.StartsWith(volume.Snapshot, StringComparison.Ordinal)) is not { } snapshot)
         {
-            return Fail(
-                volume,
-                $"stack {stack} was being rolled back with its data: back up again when that has ended"
-            );
+            return result.Fail($"{schedule.Repository.Address} is another repository there: all nodes must share it");
         }
 
-        VolumeBackup? snapshot = catalog.Snapshots.FirstOrDefault(one =>
-            one.Id.StartsWith(volume.Snapshot, StringComparison.Ordinal) && one.Tags.Contains(ClusterBackup.IdTag + _id)
-        );
-        if (snapshot is null)
-        {
-            return Fail(volume, $"{schedule.Repository.Address} is another repository there: all nodes must share it");
-        }
-
-        string id = snapshot.About.Identity.IdText;
+        string id = ClusterBackup.DataIdOf(snapshot);
         return volume.Id.Length == 0 || volume.Id == id
-            ? volume with
-            {
-                Snapshot = snapshot.Id,
-                Id = id,
-            }
-            : Fail(volume, "it was replaced by another volume during the backup");
-    }
-
-    private SavedVolume Fail(SavedVolume volume, string reason)
-    {
-        _errors.Enqueue($"volume {volume.Name} of {volume.Node}: {reason}");
-        return volume with { Snapshot = "" };
+            ? new PlaceResult(volume with { Snapshot = snapshot.Id, Id = id })
+            : result.Fail("it was replaced by another volume during the backup");
     }
 
     private async Task ExpireAsync(CancellationToken ct)
@@ -195,7 +173,7 @@ internal sealed class BackupRun(
         try
         {
             IReadOnlyList<VolumeBackup> expired = (await repository.ListAsync(ct)).FindExpired(
-                state.ClusterId,
+                _state.ClusterId,
                 schedule.Keep
             );
             if (expired.Count == 0)

@@ -23,6 +23,11 @@ internal sealed record BackupSchedule(BackupRepository Repository, RetentionPoli
     public const string JobName = "cluster-backup";
     public const string DefaultCron = "0 3 * * *";
 
+    /// <summary>Whether the backups have bind mounts and anonymous volumes too. Only a stored job of an earlier version has not.</summary>
+    public bool HasAllData { get; private init; } = true;
+
+    public BackupScope Scope => new(Repository.Address, HasAllData);
+
     public static BackupSchedule Of(ServiceSpec job)
     {
         string keep = job.Labels.Get(BackupLabels.Keep) ?? RetentionPolicy.Default.ToString();
@@ -31,7 +36,10 @@ internal sealed record BackupSchedule(BackupRepository Repository, RetentionPoli
             BackupRepository.Of(job),
             RetentionPolicy.Parse(keep),
             GoDuration.Parse(timeout).OrFail($"label {BackupLabels.Timeout}")
-        );
+        )
+        {
+            HasAllData = BackupScope.Of(job).HasAllData,
+        };
     }
 
     public static ServiceRecord RequireJob(IEnumerable<ServiceRecord> services) =>
@@ -74,6 +82,7 @@ internal sealed record BackupSchedule(BackupRepository Repository, RetentionPoli
             Labels = job
                 .Labels.With(BackupLabels.Schedule, "true")
                 .With(BackupRepository.AddressLabel, Repository.Address)
+                .With(BackupScope.Label, BackupScope.AllData)
                 .With(BackupLabels.Keep, Keep.ToString())
                 .With(BackupLabels.Timeout, GoDuration.Format(Timeout)),
             Container = fresh.Container with { Command = [BackupLabels.CliPath, "backup", Verb] },

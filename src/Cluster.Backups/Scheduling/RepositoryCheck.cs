@@ -22,7 +22,8 @@ internal sealed class RepositoryCheck(DaemonConnection daemon, CliContext contex
     /// <summary>Fails unless every such node that can run jobs now can write to the repository.</summary>
     public async Task RunAsync(SavedState state, CancellationToken ct)
     {
-        IReadOnlyList<SelectedVolume> volumes = await VolumeSelection.FindAsync(daemon, state, ct);
+        Model.Backups.BackupScope scope = new(repository.Address, HasAllData: true);
+        IReadOnlyList<SelectedVolume> volumes = await VolumeSelection.FindAsync(daemon, state, scope, ct);
         HashSet<string> withVolumes = [.. volumes.Select(static one => one.Volume.NodeId)];
         NodeRecord[] nodes =
         [
@@ -55,7 +56,7 @@ internal sealed class RepositoryCheck(DaemonConnection daemon, CliContext contex
         foreach ((SavedVolume volume, string? obstacle, _) in volumes.Where(static one => one.Obstacle is not null))
         {
             await context.Error.WriteLineAsync(
-                $"warning: backups fail while volume {volume.Name} of {volume.Node} cannot be saved: {obstacle}"
+                $"warning: backups fail while {volume.Label} of {volume.Node} cannot be saved: {obstacle}"
             );
         }
 

@@ -85,7 +85,7 @@ internal sealed class RestoreTarget(
         return nodes
             .Where(node => Responds(node) && RecordOf(node) is { } record && Suits(record))
             .OrderByDescending(node => node.Find(volume) is not null)
-            .ThenBy(node => RecordOf(node)!.Description.Volumes.Count)
+            .ThenBy(node => RecordOf(node)!.Description.Inventory.Names.Count())
             .FirstOrDefault()
             ?? throw new CliException($"no active node suits the services of volume {volume}: choose one with --node");
 
@@ -130,7 +130,8 @@ internal sealed class RestoreTarget(
 
         IEnumerable<(string NodeId, string Id)> LiveIds(NodeRecord record) =>
             record
-                .Description.HeldVolumes.Where(held => held.Name == volume && held.Kind == HeldVolumeKind.Live)
+                .Description.Inventory.Named(volume)
+                .Where(static held => held.Kind == HeldVolumeKind.Live)
                 .Select(held => (record.Id.ToString(), held.Identity.IdText));
 
         string? IdAmong(IEnumerable<(string NodeId, string Id)> places)

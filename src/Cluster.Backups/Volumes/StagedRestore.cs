@@ -84,5 +84,20 @@ internal sealed class StagedRestore : IAsyncDisposable
         await _node.AskAsync(request, ct);
     }
 
+    /// <summary>Gives a path on the node the downloaded files.</summary>
+    /// <returns>The path at which the node keeps what was there before, or an empty text.</returns>
+    public async Task<string> DeliverAsync(string path, bool isFile, string keepAs, CancellationToken ct)
+    {
+        VolumeRequest request = new()
+        {
+            Action = VolumeAction.Deliver,
+            Stage = Stage.Id,
+            Path = path,
+            IsFile = isFile,
+            KeepAs = keepAs,
+        };
+        return System.Text.Encoding.UTF8.GetString(await _node.AskAsync(request, ct));
+    }
+
     public ValueTask DisposeAsync() => _call.DisposeAsync();
 }

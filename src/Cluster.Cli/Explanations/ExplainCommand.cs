@@ -210,6 +210,6 @@ internal static class VolumeText
             { Node: "" } => $"on {claim.FormerNode}, which was removed; {task} waits until the machine rejoins as {claim.FormerNode}",
             _ => $"on {claim.Node}; {task} runs where its data is" + before,
         };
-        return $"data of {task} in volume {claim.Volume}: {place}";
+        return $"data of {task} in {MountData.Describe(claim.Volume)}: {place}";
     }
 }

@@ -52,8 +52,18 @@ internal sealed class ServiceCreateCommand : CliCommand
         await daemon.RemarkAsync(response.Warnings, response.Notes);
         if (flags.GetValue(_detach)) return;
         await ServiceWaiter.WaitAsync(daemon, Context, flags.GetValue(_quiet), [response.Service], flags.GetValue(_timeout), ct);
+        await WarnOfAnonymousVolumesAsync(daemon, response.Service, ct);
         await ClosedPorts.WarnAsync(daemon, Context, [response.Service.ToModel()], ct);
         await Images.ImageCopyReport.WaitAsync(daemon, Context, [spec], ct);
+    }
+
+    /// <summary>The volumes of an image are known only when its tasks have started.</summary>
+    private static async Task WarnOfAnonymousVolumesAsync(DaemonConnection daemon, Service service, CancellationToken ct)
+    {
+        IEnumerable<Model.Volumes.TaskData> reported = (await daemon.ListNodesAsync(ct))
+            .SelectMany(static node => InventoryCodec.InventoryOf(node.Description ?? new()).TaskData)
+            .Where(data => data.Service == service.Spec.Name);
+        await daemon.WarnAsync(Model.Volumes.AnonymousData.Warnings(service.ToModel().Spec, reported));
     }
 
     private ServiceSpec Read(ParseResult flags)

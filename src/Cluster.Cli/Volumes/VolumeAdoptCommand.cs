@@ -18,7 +18,7 @@ internal sealed class VolumeAdoptCommand : CliCommand
     {
         _node = Text("--node", "Node that has the volume to use: its name, id, id prefix or 'self' (required)");
         _formerNode = Text("--former-node", "Node on which the services expect their data, if there are several");
-        _volume = One("VOLUME", "Volume name");
+        _volume = One("VOLUME", "Volume name, or the source of a bind mount whose files you have moved");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -39,7 +39,9 @@ internal sealed class VolumeAdoptCommand : CliCommand
         await Output.FlushAsync(ct);
         foreach (string service in response.Services)
         {
-            await Context.Error.WriteLineAsync($"service {service} now uses volume {name} on {node}");
+            await Context.Error.WriteLineAsync(
+                $"service {service} now uses {Model.Volumes.MountData.Describe(name)} on {node}"
+            );
         }
     }
 }

@@ -15,6 +15,7 @@ internal sealed class DaemonConnection : ClusterConnection
     /// <summary>A build step can be silent for minutes, so only pings notice a connection that was cut meanwhile.</summary>
     private static readonly TimeSpan PingDelay = TimeSpan.FromSeconds(15), PingTimeout = TimeSpan.FromSeconds(45);
 
+    private readonly System.Collections.Concurrent.ConcurrentDictionary<string, bool> _warned = new(StringComparer.Ordinal);
     private readonly CliContext _context;
     private readonly Func<IdentityBundle>? _identity;
     private readonly Func<SshContext>? _ssh;
@@ -127,7 +128,9 @@ internal sealed class DaemonConnection : ClusterConnection
     /// <summary>Prints warnings that the daemon has sent.</summary>
     public async Task WarnAsync(params IEnumerable<string> warnings)
     {
-        foreach (string warning in warnings) await _context.Error.WriteLineAsync($"warning: {Visible.Value(warning)}");
+        // The verdict of a release may repeat a warning about its deployment.
+        foreach (string warning in warnings.Where(warning => _warned.TryAdd(warning, true)))
+            await _context.Error.WriteLineAsync($"warning: {Visible.Value(warning)}");
     }
 
     public override async Task RemarkAsync(IEnumerable<string> warnings, IEnumerable<string> notes)

@@ -72,6 +72,7 @@ internal static class WaitingServices
     private static string VolumesOf(IEnumerable<VolumeClaim> claims)
     {
         string[] names = [.. claims.Select(static claim => claim.Volume).Distinct()];
+        if (names.Any(Model.Volumes.HostPaths.IsPath)) return string.Join(", ", names.Select(Model.Volumes.MountData.Describe));
         return $"{(names.Length == 1 ? "volume" : "volumes")} {string.Join(", ", names)}";
     }
 }

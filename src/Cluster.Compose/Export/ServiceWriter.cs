@@ -81,6 +81,7 @@ internal sealed class ServiceWriter(ExportedNames names, IReadOnlySet<string> se
         .Text("source", mount.Source.Length == 0 ? null : mount.Source)
         .Text("target", mount.Target)
         .Flag("read_only", mount.ReadOnly)
+        .Text(Sections.ServiceMounts.DataKey, mount.Data == default ? null : Model.Volumes.MountData.NameOf(mount.Data))
         .Map("bind", new MapWriter().Text("propagation", mount.Propagation)
             .Plain("create_host_path", mount.Type != MountType.Bind ? null : mount.CreatesSource ? "true" : "false"))
         .Map("volume", new MapWriter().Flag("nocopy", mount.NoCopy).Pairs("labels", ExportedNames.Own(mount.VolumeLabels))

@@ -11,6 +11,7 @@ internal sealed class ServiceMounts(VolumeSection declared, SourceFiles files, S
 {
     private const string SharedMemory = "/dev/shm", DockersFiles = "/var/lib/docker/";
 
+    public const string DataKey = "x-cluster-data";
     private const string NoSelinux = "this has no effect: containers have no SELinux labels";
 
     public ValueList<Mount> Read(Field volumes, Field tmpfs, Field sharedMemory)
@@ -29,6 +30,7 @@ internal sealed class ServiceMounts(VolumeSection declared, SourceFiles files, S
     {
         Storage = declared.StorageOf(mount.Source),
         IsExternal = declared.IsExternal(mount.Source),
+        Data = mount is { Data: DataUse.Unspecified, ReadOnly: false } ? declared.UseOf(mount.Source) : mount.Data,
         VolumeLabels = Labels.From(declared.LabelsOf(mount.Source).Items.Concat(mount.VolumeLabels.Items)),
     };
 
@@ -98,6 +100,7 @@ internal sealed class ServiceMounts(VolumeSection declared, SourceFiles files, S
                 : "",
             Target = target.Text() ?? "",
             ReadOnly = map["read_only"].Flag() ?? false,
+            Data = map[DataKey].Parse(MountData.Parse) ?? default,
             VolumeLabels = volume["labels"].Pairs(),
             Subpath = (type == MountType.Image ? image : volume)["subpath"].Text() ?? "",
             Propagation = bind["propagation"].Text(),

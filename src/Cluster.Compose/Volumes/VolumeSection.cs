@@ -13,6 +13,7 @@ internal sealed class VolumeSection(StackNames names)
 {
     private readonly Dictionary<string, VolumeStorage> _storages = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Labels> _labels = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, DataUse> _uses = new(StringComparer.Ordinal);
     private readonly HashSet<string> _external = new(StringComparer.Ordinal);
 
     public Declarations Declared { get; } = new("volume", "volumes");
@@ -29,6 +30,9 @@ internal sealed class VolumeSection(StackNames names)
     public bool IsExternal(string name) => _external.Contains(name) && !name.Contains(TextRules.Placeholder, StringComparison.Ordinal);
 
     public Labels LabelsOf(string name) => _labels.GetValueOrDefault(name, Labels.Empty);
+
+    /// <summary>The default for the volume's mounts.</summary>
+    public DataUse UseOf(string name) => _uses.GetValueOrDefault(name);
 
     public void Read(Field section)
     {
@@ -49,6 +53,7 @@ internal sealed class VolumeSection(StackNames names)
             }
 
             ReadCopies(declaration.Name, map["x-cluster-copies"], map["x-cluster-copies-every"]);
+            _uses[declaration.Name] = map[Sections.ServiceMounts.DataKey].Parse(MountData.Parse) ?? default;
             map.Done();
         }
     }

@@ -6,10 +6,18 @@ namespace Cluster.Containers.Mounts;
 internal static class BindSource
 {
     /// <summary>Creates the missing source directories of mounts that ask for that.</summary>
-    public static void MakeMissing(IEnumerable<Mount> mounts)
+    /// <param name="expected">The paths among them are expected to have data, and are never created.</param>
+    public static void MakeMissing(IEnumerable<Mount> mounts, ValueList<Model.Volumes.ExpectedVolume> expected = default)
     {
         foreach (Mount mount in mounts.Where(static mount => mount.CreatesSource && !Path.Exists(mount.Source)))
         {
+            if (expected.Any(one => one.Name == mount.Source.TrimEnd('/')))
+            {
+                throw new RuntimeException(
+                    $"the directory {mount.Source} had the service's data, and is missing: restore it, or create it to start empty",
+                    IsTemporary: false);
+            }
+
             try
             {
                 Directory.CreateDirectory(mount.Source);

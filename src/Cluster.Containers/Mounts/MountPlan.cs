@@ -15,6 +15,11 @@ internal sealed record VolumeUse(string Name, string Target, bool IsReadOnly, bo
     /// <summary>The part of the volume to mount. Empty means all of it.</summary>
     public string Subpath { get; init; } = "";
 
+    /// <summary>A directory from which a new volume is filled instead of the image. Null if there is none.</summary>
+    public string? Seed { get; init; }
+
+    public bool IsScratch { get; init; }
+
     /// <summary>The volume must already exist, and is not created here.</summary>
     public bool IsExternal { get; init; }
 
@@ -50,10 +55,13 @@ internal sealed record MountPlan(IReadOnlyList<OciMount> Mounts, IReadOnlyList<V
     /// </summary>
     public IReadOnlyList<(string Directory, string Target)> Filled { get; init; } = [];
 
+    /// <summary>Null for a standalone container.</summary>
+    public Model.Logs.LogSource? Owner { get; init; }
+
     public static MountPlan Of(ContainerPlan plan, ImageConfig image)
     {
         MountPlan mounts = Of(plan.TaskId, plan.Container, image, Path.Exists, plan.SharedMounts);
-        return mounts with { Volumes = [.. mounts.Volumes.Select(WithExpected)] };
+        return mounts with { Volumes = [.. mounts.Volumes.Select(WithExpected)], Owner = plan.LogSource };
 
         VolumeUse WithExpected(VolumeUse use) => use with { Expected = plan.ExpectedVolumes.FirstOrDefault(expected => expected.Name == use.Name) };
     }
@@ -149,6 +157,7 @@ internal sealed record MountPlan(IReadOnlyList<OciMount> Mounts, IReadOnlyList<V
         {
             Subpath = mount.Subpath,
             IsExternal = mount.IsExternal,
+            IsScratch = mount.Data == DataUse.Scratch,
             Labels = mount.VolumeLabels,
         };
     }

@@ -18,6 +18,9 @@ internal static class ContainerLabels
     /// <summary>The prefix of one label per named volume, since not all of them are visible in the OCI spec.</summary>
     public const string Volume = "cluster/volume/";
 
+    /// <summary>Absent if an older version has created the container, and has not noted its anonymous volumes.</summary>
+    public const string VolumesNoted = "cluster/volumes-noted";
+
     /// <summary>The prefix of one label per additional image that the container mounts.</summary>
     public const string Image = "cluster/image/";
 
@@ -32,6 +35,15 @@ internal static class ContainerLabels
         long.TryParse(container?.Labels.GetValueOrDefault(StopGrace), CultureInfo.InvariantCulture, out long milliseconds)
             ? TimeSpan.FromMilliseconds(milliseconds)
             : StopOptions.DefaultGrace;
+
+    /// <summary>Reads the task from the container's name, <c>service.slot.id</c>. Null for a standalone container.</summary>
+    public static Model.Logs.LogSource? TaskOf(Container container)
+    {
+        if (!ServiceId.TryParse(container.Labels.GetValueOrDefault(Service, ""), out ServiceId service) || service.IsNone) return null;
+        if (container.Labels.GetValueOrDefault(Name, "").Split('.') is not [var name, var slotText, var id] || id != container.Id) return null;
+        int slot = int.TryParse(slotText, NumberStyles.None, CultureInfo.InvariantCulture, out int number) ? number : 0;
+        return TaskId.TryParse(id, out TaskId task) ? new(task, default, service, name, slot, Stack: "") : null;
+    }
 
     /// <summary>
     /// Returns the service's own labels, for tools that read them from containerd. Labels with a meaning to containerd

@@ -95,7 +95,7 @@ internal sealed partial class ContainerMaker(
     {
         Task<MountPlan> planning = Task.Run(() =>
         {
-            BindSource.MakeMissing(plan.Container.Mounts.Concat(plan.SharedMounts));
+            BindSource.MakeMissing(plan.Container.Mounts.Concat(plan.SharedMounts), plan.ExpectedVolumes);
             MountPlan mounts = MountPlan.Of(plan, image);
             Backups.CliMounts cli = new(paths.Run, AppContext.BaseDirectory);
             mounts = mounts with { Mounts = [.. mounts.Mounts, .. cli.Make(plan.Container, MakeTaskDirectory)] };
@@ -141,6 +141,7 @@ internal sealed partial class ContainerMaker(
         foreach ((string key, string value) in ContainerLabels.OfService(plan.Container.Labels)) container.Labels[key] = value;
         container.Labels[ContainerLabels.Service] = plan.ServiceId.ToString();
         container.Labels[ContainerLabels.Name] = plan.TaskName;
+        container.Labels[ContainerLabels.VolumesNoted] = "true";
         StopOptions stopping = StopOptions.Of(plan.Container);
         container.Labels[ContainerLabels.StopSignal] = stopping.Signal is { Length: > 0 } signal ? signal : image.Config.StopSignal;
         container.Labels[ContainerLabels.StopGrace] = ((long)stopping.Grace.TotalMilliseconds).ToString(CultureInfo.InvariantCulture);

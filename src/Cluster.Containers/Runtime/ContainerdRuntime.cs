@@ -72,6 +72,7 @@ internal sealed partial class ContainerdRuntime(
             ?? throw new RuntimeException("the prepared container is gone: it must be prepared again", IsTemporary: false);
         if (process.Status == Status.Unknown) throw new RuntimeException("the container's shim does not respond", IsTemporary: true);
         if (process.Status != Status.Created) return (int)process.Pid;
+        if (mountMaker.Takeovers.AreAny) await CompleteTakeoversAsync(id, ct);
         await _starts.WaitAsync(ct);
         try
         {
@@ -85,6 +86,15 @@ internal sealed partial class ContainerdRuntime(
             _starts.Release();
         }
     }, ct);
+
+    private async Task CompleteTakeoversAsync(string id, CancellationToken ct)
+    {
+        IEnumerable<string> labels = (await ContainerAsync(id, ct))?.Labels.Keys ?? [];
+        HashSet<string> running =
+            [.. (await tasks.ListAsync(ct)).Where(static process => process.Status != Status.Stopped).Select(static process => process.Id)];
+        foreach (string label in labels.Where(static label => label.StartsWith(ContainerLabels.Volume, StringComparison.Ordinal)))
+            await Task.Run(() => mountMaker.Takeovers.Complete(label[ContainerLabels.Volume.Length..], task => running.Contains($"{task}")), ct);
+    }
 
     private async Task<uint> StartProcessAsync(string id, CancellationToken ct)
     {
@@ -226,7 +236,7 @@ internal sealed partial class ContainerdRuntime(
         await forwarders.EndAsync(taskId);
         RetainedLogs.Take(taskId, logs.Files(taskId));
         logs.Remove(taskId);
-        volumes.RemoveAnonymous(taskId);
+        await mountMaker.Anonymous.RetireAsync(taskId, ct);
         return true;
     }, ct);
 
@@ -281,6 +291,8 @@ internal sealed partial class ContainerdRuntime(
             if (!TaskId.TryParse(container.Id, out TaskId taskId) || taskId.IsNone) continue;
             if (begun.Contains(container.Id) && LogPolicyOf(container) is { } policy) logs.Attach(taskId, policy);
             await commands.EndLeftAsync(taskId);
+            if (!container.Labels.ContainsKey(ContainerLabels.VolumesNoted) && ContainerLabels.TaskOf(container) is { } task)
+                mountMaker.Anonymous.Adopt(task, container.Spec.Value.Memory);
         }
 
         forwarders.Resume();

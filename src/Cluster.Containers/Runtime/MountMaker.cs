@@ -3,6 +3,7 @@ using Cluster.Containers.Images;
 using Cluster.Containers.Mounts;
 using Cluster.Containers.Spec;
 using Cluster.Containers.Volumes;
+using Cluster.Model.Logs;
 using Cluster.Model.Volumes;
 using Microsoft.Win32.SafeHandles;
 
@@ -23,6 +24,10 @@ internal sealed class MountMaker(VolumeStore volumes, ImageStore images, TaskSna
 
     /// <summary>Null if this engine has no volume pool.</summary>
     public IVolumeLimits? Limits { get; set; }
+
+    public required TaskVolumes Anonymous { get; init; }
+
+    public required VolumeTakeovers Takeovers { get; init; }
 
     /// <summary>Waits while a command replaces the files of one of the container's volumes.</summary>
     public async Task WaitForVolumesAsync(ContainerPlan plan, CancellationToken ct)
@@ -46,7 +51,7 @@ internal sealed class MountMaker(VolumeStore volumes, ImageStore images, TaskSna
         foreach (ExpectedVolume expected in plan.Volumes.Select(static volume => volume.Expected).OfType<ExpectedVolume>())
             await volumes.VerifyAsync(expected, ct);
         List<OciMount> mounts = [.. plan.Mounts];
-        foreach (VolumeUse volume in plan.Volumes) mounts.Add(await MakeAsync(taskId, volume, root, mounts, ct));
+        foreach (VolumeUse volume in plan.Volumes) mounts.Add(await MakeAsync(taskId, plan.Owner, volume, root, mounts, ct));
         for (int i = 0; i < plan.Images.Count; i++) mounts.Add(await MakeAsync(taskId, plan.Images[i], $"{taskId}-{i}", ct));
         return mounts;
     }
@@ -59,7 +64,8 @@ internal sealed class MountMaker(VolumeStore volumes, ImageStore images, TaskSna
     public void Finish(TaskId taskId) => parts.Remove(taskId);
 
     /// <param name="others">Gets the mount that describes a snapshot.</param>
-    private async Task<OciMount> MakeAsync(TaskId taskId, VolumeUse volume, OverlayMount root, List<OciMount> others, CancellationToken ct)
+    private async Task<OciMount> MakeAsync(
+        TaskId taskId, LogSource? owner, VolumeUse volume, OverlayMount root, List<OciMount> others, CancellationToken ct)
     {
         if (volume.IsExternal && !volumes.Has(volume.Name))
             throw new RuntimeException($"there is no volume {volume.Name} on this node, and it is external: create it first", IsTemporary: false);
@@ -86,12 +92,31 @@ internal sealed class MountMaker(VolumeStore volumes, ImageStore images, TaskSna
         }
 
         if (Limits is not null) volume = await Limits.AdmitAsync(volume, ct);
-        string path = await volumes.EnsureAsync(volume, root, files.MountPoint(taskId), ct);
+        string path = await EnsureAsync(taskId, owner, volume, root, ct);
         if (Limits is not null) await Limits.EnforceAsync(volume, ct);
         if (volume.Subpath.Length == 0) return MountPlan.Of(volume, path);
         using SafeFileHandle directory = Interop.OpenDirectoryPath(path);
         return MountPlan.Of(volume, parts.MountPart(taskId, directory, volume.Subpath)
             ?? throw new RuntimeException($"there is no {volume.Subpath} in volume {volume.Name} of this node: create it first", IsTemporary: false));
+    }
+
+    private async Task<string> EnsureAsync(TaskId taskId, LogSource? owner, VolumeUse volume, OverlayMount root, CancellationToken ct)
+    {
+        if (owner is null || volume.IsScratch) return await volumes.EnsureAsync(volume, root, files.MountPoint(taskId), ct);
+        if (!VolumeStore.IsName(volume.Name))
+        {
+            volume = Anonymous.WithRestored(owner, volume);
+            string own = await volumes.EnsureAsync(volume, root, files.MountPoint(taskId), ct);
+            if (!volume.IsReadOnly) Anonymous.Note(owner, volume);
+            return own;
+        }
+
+        // A volume that waits for its data stays empty, also for the containers of other services.
+        bool takesOver = await Task.Run(() => Takeovers.IsDue(owner, volume), ct);
+        if (takesOver || Takeovers.IsPlanned(volume.Name)) volume = volume with { Copies = false };
+        string path = await volumes.EnsureAsync(volume, root, files.MountPoint(taskId), ct);
+        if (takesOver) Takeovers.Plan(owner, volume);
+        return path;
     }
 
     private OciMount MakeMemory(TaskId taskId, OciMount mount)

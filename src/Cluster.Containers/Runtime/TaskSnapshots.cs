@@ -56,6 +56,20 @@ internal sealed class TaskSnapshots(ContainerdClient client, ImageStore images, 
         }
     }
 
+    /// <summary>Returns the size of a snapshot's own changes, or 0 if it is gone.</summary>
+    public async Task<long> MeasureOwnAsync(string key, CancellationToken ct)
+    {
+        try
+        {
+            UsageRequest usage = new() { Snapshotter = ContainerdClient.Snapshotter, Key = key };
+            return (await client.Snapshots.UsageAsync(usage, cancellationToken: ct)).Size;
+        }
+        catch (RpcException e) when (ContainerdFailure.IsNotFound(e))
+        {
+            return 0;
+        }
+    }
+
     /// <summary>Returns the size of a snapshot's own changes, and of all its parents.</summary>
     public async Task<ContainerSize> MeasureAsync(string key, CancellationToken ct)
     {
@@ -64,8 +78,7 @@ internal sealed class TaskSnapshots(ContainerdClient client, ImageStore images, 
         {
             for (string at = key; at.Length > 0;)
             {
-                UsageRequest usage = new() { Snapshotter = ContainerdClient.Snapshotter, Key = at };
-                long size = (await client.Snapshots.UsageAsync(usage, cancellationToken: ct)).Size;
+                long size = await MeasureOwnAsync(at, ct);
                 if (at == key) written = size;
                 else below += size;
                 StatSnapshotRequest stat = new() { Snapshotter = ContainerdClient.Snapshotter, Key = at };

@@ -9,8 +9,8 @@ namespace Cluster.Containers.Volumes;
 
 /// <summary>
 /// Stores local volumes as directories under the state directory. Image content is copied next to a volume and moved in
-/// once it is complete. A task's anonymous volumes are named after the task, with names that users cannot choose, and
-/// are removed with it.
+/// once it is complete. A task's anonymous volumes are named after the task, with names that users cannot choose;
+/// <see cref="TaskVolumes"/> decides what becomes of them.
 /// </summary>
 /// <param name="directory">The directory that holds the volumes.</param>
 internal sealed partial class VolumeStore(string directory) : IDisposable
@@ -40,6 +40,8 @@ internal sealed partial class VolumeStore(string directory) : IDisposable
     private readonly Dictionary<string, int> _held = new(StringComparer.Ordinal);
 
     public static string Anonymous(TaskId taskId, int index) => string.Create(CultureInfo.InvariantCulture, $"{AnonymousPrefix}{taskId}-{index}");
+
+    public static string AnonymousPrefixOf(TaskId taskId) => $"{AnonymousPrefix}{taskId}-";
 
     public static bool IsName(string name) =>
         name.Length is > 0 and <= MaxNameLength && char.IsAsciiLetterOrDigit(name[0])
@@ -144,7 +146,8 @@ internal sealed partial class VolumeStore(string directory) : IDisposable
         if (!Directory.Exists(coming))
         {
             FileTrees.Delete(unfinished);
-            if (volume.Copies) await ImageContent.CopyAsync(overlay, mountPoint, volume.Target, unfinished, "volume " + name);
+            if (volume.Seed is { } seed) await Task.Run(() => FileTrees.Copy(seed, unfinished), ct);
+            else if (volume.Copies) await ImageContent.CopyAsync(overlay, mountPoint, volume.Target, unfinished, "volume " + name);
 
             // The rename marks the copy as complete, and that must also hold after a power failure.
             if (Directory.Exists(unfinished) && !IsEmpty(unfinished)) await Task.Run(() => Interop.SyncFileSystem(unfinished), ct);
@@ -464,7 +467,7 @@ internal sealed partial class VolumeStore(string directory) : IDisposable
         }
     }
 
-    private static bool IsOf(TaskId taskId, string name) => name.StartsWith($"{AnonymousPrefix}{taskId}-", StringComparison.Ordinal);
+    private static bool IsOf(TaskId taskId, string name) => name.StartsWith(AnonymousPrefixOf(taskId), StringComparison.Ordinal);
 
     public void Dispose() => _making.Dispose();
 

@@ -86,6 +86,8 @@ public static class ClusterCommands
         if (EncryptionChecks.CheckUpdate(transaction, cluster, spec) is { } unable) return unable;
         if (spec.Restore is not null && cluster.Spec.Restore is null)
             return ClusterError.FailedPrecondition("restore: only 'cluster backup restore --from' starts a restore");
+        if (spec.Restore is { HasData: true } restore && cluster.Spec.Restore is { HasData: false })
+            Backups.RestoredRevisions.Rewrite(transaction, restore);
         ClusterLock present = cluster.Lock;
         if (spec.Autolock != cluster.Spec.Autolock) present = new ClusterLock(present.Generation + 1, spec.Autolock ? unlockKey : []);
         if (spec.EncryptsTraffic != cluster.Spec.EncryptsTraffic) cluster = cluster with { EncryptionSetIn = transaction.Incarnation };

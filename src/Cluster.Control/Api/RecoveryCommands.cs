@@ -35,6 +35,8 @@ public static class RecoveryCommands
         NodeId replaced = transaction.FindNodeByName(survivor.Spec.Name) is { } before && before.Id != survivor.Id ? before.Id : default;
         if (!replaced.IsNone) TakeOver(transaction, replaced, survivor);
         NodeNames.Vacate(transaction, survivor.Spec.Name);
+        NodeInventory inventory = survivor.Description.Inventory.StorableAt(transaction.Cluster?.FeatureLevel ?? FeatureLevels.First);
+        survivor = survivor with { Description = survivor.Description with { Inventory = inventory } };
         transaction.Put(survivor with { Spec = survivor.Spec with { Role = NodeRole.Manager } });
         VolumeRecovery.Begin(transaction, survivor, replaced);
     }
@@ -47,7 +49,7 @@ public static class RecoveryCommands
     {
         if (!transaction.VolumeClaimsOfNode(before).Any(IsHere)) return;
         VolumeClaims.MoveNode(transaction, before, survivor.Id, IsHere);
-        foreach (VolumeRecord volume in transaction.VolumesOfNode(before).Where(one => survivor.Description.Volumes.Contains(one.Name)).ToList())
+        foreach (VolumeRecord volume in transaction.VolumesOfNode(before).Where(one => survivor.Description.Inventory.Has(one.Name)).ToList())
             transaction.Put(volume with { NodeId = survivor.Id });
         foreach (TaskRecord task in transaction.TasksOfNode(before).Where(static task => task.IsLive()).ToList())
         {
@@ -58,6 +60,6 @@ public static class RecoveryCommands
         if (!transaction.VolumeClaimsOfNode(before).Any() && NodeCommands.Remove(transaction, before, force: true) is { Error: { } error })
             throw new InvariantException(error.Message);
 
-        bool IsHere(VolumeClaim claim) => survivor.Description.Volumes.Contains(claim.Key.Volume);
+        bool IsHere(VolumeClaim claim) => survivor.Description.Inventory.Has(claim.Key.Volume);
     }
 }

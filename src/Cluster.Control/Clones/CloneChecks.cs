@@ -73,7 +73,9 @@ internal static class CloneChecks
 
         IEnumerable<string> volumes =
         [
-            .. view.Nodes.Where(static node => node.IsMember()).SelectMany(static node => node.Description.Volumes),
+            .. view
+                .Nodes.Where(static node => node.IsMember())
+                .SelectMany(static node => node.Description.Inventory.Names),
             .. view.VolumeClaims.Where(static claim => !claim.NodeId.IsNone).Select(static claim => claim.Key.Volume),
             .. view
                 .Services.SelectMany(static service => service.Spec.Container.Mounts)

@@ -11,15 +11,14 @@ internal sealed class CloneClaims(WorkingTransaction transaction, StackRecord cl
     private readonly CloneNames _names = new(clone);
 
     /// <summary>Returns the local volumes that a service mounts and that some node has.</summary>
-    public static IEnumerable<string> VolumesOf(StoreView view, ServiceRecord service)
-    {
-        ServiceVolumeNames mounted = new([service]);
-        return view
-            .Nodes.Where(static node => node.IsMember())
-            .SelectMany(static node => node.Description.Volumes.Except(node.Description.SharedVolumes))
-            .Distinct()
-            .Where(volume => mounted.ServicesOf(volume).Length > 0);
-    }
+    public static IEnumerable<string> VolumesOf(StoreView view, ServiceRecord service) =>
+        view.DataOf(service)
+            .Places.Where(place =>
+                place.Kind == PlaceKind.Volume
+                && view.GetNode(place.NodeId)?.Description.Inventory.Has(place.Name) == true
+            )
+            .Select(static place => place.Name)
+            .Distinct();
 
     public ClusterError? Write()
     {
@@ -69,10 +68,10 @@ internal sealed class CloneClaims(WorkingTransaction transaction, StackRecord cl
             // Each node of a global service has data of its own.
             NodeRecord[] holders =
             [
-                .. transaction.Nodes.Where(node => node.IsMember() && node.Description.Volumes.Contains(volume)),
+                .. transaction.Nodes.Where(node => node.IsMember() && node.Description.Inventory.Has(volume)),
             ];
             int needed = original.Spec.Mode.IsGlobal() ? holders.Length : 1;
-            if (!isTrial && holders.Count(node => node.Description.Volumes.Contains(copy)) < needed)
+            if (!isTrial && holders.Count(node => node.Description.Inventory.Has(copy)) < needed)
             {
                 return NoCopy(volume);
             }
@@ -134,7 +133,7 @@ internal sealed class CloneClaims(WorkingTransaction transaction, StackRecord cl
             NodeRecord[] best =
             [
                 .. transaction
-                    .Nodes.GroupBy(node => volumes.Count(node.Description.Volumes.Contains))
+                    .Nodes.GroupBy(node => volumes.Count(node.Description.Inventory.Has))
                     .MaxBy(static nodes => nodes.Key)!,
             ];
             foreach (string volume in volumes)

@@ -27,7 +27,7 @@ public static class CloneCleanup
         {
             bool hasData =
                 transaction.GetNode(claim.NodeId) is { Status.HasLeft: false } node
-                && node.Description.Volumes.Contains(claim.Key.Volume);
+                && node.Description.Inventory.Has(claim.Key.Volume);
             if (!hasData && transaction.FindServiceByName(claim.Key.Service) is null)
             {
                 transaction.Delete(claim);

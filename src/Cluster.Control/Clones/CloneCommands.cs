@@ -251,7 +251,11 @@ public static class CloneCommands
         ];
         return services.Length == 0 && !info.IsFromBackup
             ? ClusterError.FailedPrecondition($"clone {stack.Name} would have no services: scheduled jobs are left out")
-            : new ClonePlan(deployed.Value.Stack, [.. notes.Union(deployed.Value.Notes)], services);
+            : new ClonePlan(
+                deployed.Value.Stack,
+                [.. notes.Union(deployed.Value.Notes).Union(UncopiedData.Describe(transaction, stack))],
+                services
+            );
     }
 
     private static IEnumerable<Grant> ExternalVolumesOf(StoreView view, StackRecord stack) =>

@@ -52,7 +52,7 @@ internal sealed partial class MountIsolation(IsolationContext clone, ServiceSpec
     private bool IsShared(Mount mount) =>
         mount.Storage is { } storage
             ? storage.FileSystem != "tmpfs" || storage.OptionList.Any(static option => option is "bind" or "rbind")
-            : clone.View.Nodes.Any(node => node.Description.SharedVolumes.Contains(mount.Source));
+            : clone.View.Nodes.Any(node => node.Description.Inventory.IsShare(mount.Source));
 
     private Mount OwnVolume(Mount mount)
     {
@@ -73,6 +73,7 @@ internal sealed partial class MountIsolation(IsolationContext clone, ServiceSpec
         return mount with
         {
             Source = own,
+            IsExternal = mount.IsExternal && mount.Data != DataUse.Scratch,
             VolumeLabels = CloneNames.Relabel(mount.VolumeLabels, clone.Names.VolumeLabels),
         };
     }

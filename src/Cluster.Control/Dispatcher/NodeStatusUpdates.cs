@@ -36,12 +36,12 @@ public static class NodeStatusUpdates
             ? node.Status with { Address = address }
             : new NodeStatus { State = NodeState.Ready, Address = address, Since = transaction.Now, ClockSkew = node.Status.ClockSkew };
         ValueList<ContainerAttachment> attachments = ContainerAddresses.Allocate(transaction, node, description.Attachments);
-        ValueList<string> shared = VolumeClaims.AreKept(transaction) ? description.SharedVolumes : [];
-        description = description with { Attachments = attachments, SharedVolumes = shared };
+        NodeInventory inventory = description.Inventory.StorableAt(transaction.Cluster?.FeatureLevel ?? FeatureLevels.First);
+        description = description with { Attachments = attachments, Inventory = inventory };
         if (transaction.Cluster is not { FeatureLevel: >= FeatureLevels.Second })
             description = description with { RoutedSubnets = [], CopiesVolumes = false, SnapshotLack = "", CsiDrivers = [], CsiBoot = "" };
         if (transaction.Cluster is not { FeatureLevel: >= FeatureLevels.Third })
-            description = description with { IdentifiesVolumes = false, HeldVolumes = [], HasMoreVolumes = false, IsPoolNearlyFull = false };
+            description = description with { IdentifiesVolumes = false, IsPoolNearlyFull = false };
         if (transaction.Cluster is not { FeatureLevel: >= FeatureLevels.Third }) description = description with { Encryption = null };
         if (transaction.Cluster is not { FeatureLevel: >= FeatureLevels.Fourth }) description = description with { FeatureLevel = 0 };
         if (description.Encryption is { } report) description = description with { Encryption = report with { EncryptingIncarnation = 0 } };
@@ -101,15 +101,12 @@ public static class NodeStatusUpdates
     internal static NodeDescription BeforeFirstSession(NodeDescription description) =>
         description with
         {
-            TunnelKeys = [], Encryption = null, DataPathAddress = default, Attachments = [], SharedVolumes = [], RoutedSubnets = [],
-            CopiesVolumes = false, SnapshotLack = "", IdentifiesVolumes = false, HeldVolumes = [], HasMoreVolumes = false,
+            TunnelKeys = [], Encryption = null, DataPathAddress = default, Attachments = [], RoutedSubnets = [],
+            Inventory = description.Inventory.StorableAt(FeatureLevels.First),
+            CopiesVolumes = false, SnapshotLack = "", IdentifiesVolumes = false,
             CsiDrivers = [], CsiBoot = "", IsPoolNearlyFull = false,
             TaskObstacle = "", MissingControllers = [], FeatureLevel = 0,
         };
-
-    private static bool IsValid(HeldVolume volume) => !volume.Identity.IsNone && IsFileName(volume.Name) && IsFileName(volume.Snapshot);
-
-    private static bool IsFileName(string name) => name.Length <= byte.MaxValue && !TextRules.IsObeyedByTerminals(name);
 
     /// <summary>Validates a node's description, which is untrusted both before and after the node joins.</summary>
     internal static ClusterError? Check(NodeDescription description, string address)
@@ -120,7 +117,7 @@ public static class NodeStatusUpdates
                 description.SnapshotLack, description.TaskObstacle, .. description.MissingControllers,
             description.Encryption?.Obstacle ?? "",
             .. description.EngineLabels.Items.SelectMany(static label => (string[])[label.Key, label.Value]),
-            .. description.Images, .. description.Volumes, .. description.SharedVolumes, .. description.AllowedPrivileges,
+            .. description.Images, .. description.AllowedPrivileges,
             .. description.Generic.SelectMany(static one => one.Names.Prepend(one.Kind)),
             description.CsiBoot, .. description.CsiDrivers.SelectMany(static driver => driver.Texts()),
         ];
@@ -131,8 +128,7 @@ public static class NodeStatusUpdates
         if (texts.Any(TextRules.IsObeyedByTerminals))
             return ClusterError.Invalid(
                 "the node's description contains control characters: check its labels, or join with another --name");
-        if (description.HeldVolumes.Count > NodeDescription.MaxHeldVolumes || !description.HeldVolumes.All(IsValid))
-            return ClusterError.Invalid($"a node may report at most {NodeDescription.MaxHeldVolumes} volumes, each with a valid name and an id");
+        if (description.Inventory.Validate() is { } wrong) return wrong;
         if (description.Encryption is { Unreachable.Count: > NodeEncryption.MaxUnreachable })
             return ClusterError.Invalid($"a node may report at most {NodeEncryption.MaxUnreachable} unreachable nodes");
         Subnet bridge = description.BridgeSubnet;

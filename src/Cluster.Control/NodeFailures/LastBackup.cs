@@ -23,10 +23,15 @@ internal static class LastBackup
             return false;
         }
 
-        IEnumerable<VolumeClaim> claims = view.VolumeClaimsOfNode(node).Where(claim => claim.Key.Volume == volume);
+        IEnumerable<VolumeClaim> claims = view.VolumeClaimsOf(node, volume);
         if (backup.Kind == BackupJob.OfCluster)
         {
-            return claims.Any(claim => claim.Since <= run.StartedAt);
+            // It leaves out clones, and volumes that no service mounts.
+            return claims.Any(claim =>
+                claim.Since <= run.StartedAt
+                && view.FindServiceByName(claim.Key.Service) is { } user
+                && !view.IsOfClone(user)
+            );
         }
 
         // Other nodes may have other volumes of this name. The job's own claim shows which one it reads.

@@ -139,13 +139,8 @@ internal sealed class Rehearsal(LeaderView leader, IReadOnlyList<NodeRecord> fai
 
     private static void AddVolume(WorkingTransaction transaction, NodeRecord node, VolumeRecord volume)
     {
-        IEnumerable<HeldVolume> others = node.Description.HeldVolumes.Where(held => held.Name != volume.Name);
-        NodeDescription description = node.Description with
-        {
-            Volumes = [.. node.Description.Volumes.Union([volume.Name]).Order(StringComparer.Ordinal)],
-            HeldVolumes = [.. others, new HeldVolume(volume.Name, volume.Identity)],
-        };
-        transaction.Put(node with { Description = description });
+        NodeInventory inventory = node.Description.Inventory.With(new HeldVolume(volume.Name, volume.Identity));
+        transaction.Put(node with { Description = node.Description with { Inventory = inventory } });
     }
 
     /// <summary>Does the work of the sequencer. Returns whether anything has changed.</summary>

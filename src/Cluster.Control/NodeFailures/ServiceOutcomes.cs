@@ -55,7 +55,7 @@ internal sealed class ServiceOutcomes(
         {
             Targets = [.. started.Select(task => after.GetNode(task.NodeId)!.Name).Order(StringComparer.Ordinal)],
             Reasons = [.. unreplaced.Select(task => Explain(service, task)).Distinct().Take(MaxSentences)],
-            Notes = [.. NotesOf(service, started, kept).Take(MaxSentences)],
+            Notes = [.. NotesOf(service, started, kept).Distinct().Take(MaxSentences)],
         };
     }
 
@@ -158,27 +158,41 @@ internal sealed class ServiceOutcomes(
             yield return $"may need the registry of image {image}";
         }
 
-        foreach (Mount mount in service.Spec.Container.Mounts)
+        foreach (
+            DataPlace place in before
+                .DataOf(service)
+                .Places.Where(place => place.NodeId.IsNone || !after.IsUp(place.NodeId))
+        )
         {
-            if (NoteOf(service, mount, moves: started.Length > 0) is { } note)
+            if (NoteOf(service, place, moves: started.Length > 0) is { } note)
             {
                 yield return note;
             }
         }
+
+        // These hold no data, but a task fails without them.
+        foreach (Mount mount in service.Spec.Container.Mounts.Where(mount => started.Length > 0 && IsProvided(mount)))
+        {
+            yield return $"the new node needs the path of bind mount {mount.Source}";
+        }
     }
 
-    private static string? NoteOf(ServiceRecord service, Mount mount, bool moves) =>
-        mount switch
-        {
-            { Type: MountType.Bind } when moves =>
-                $"the files of bind mount {mount.Source} stay behind, and the new node needs that path",
-            { Type: MountType.Cluster } when moves => $"needs the CSI driver to attach cluster volume {mount.Source}",
-            { Type: MountType.Volume, Storage: null } when !IsClaimed(service, mount) =>
-                $"the data of the volume at {mount.Target} stays behind",
-            _ => null,
-        };
+    private static bool IsProvided(Mount mount) =>
+        mount is { Type: MountType.Bind, Data: not DataUse.Scratch } && !mount.IsDataPath();
 
-    /// <summary>Anonymous volumes, and those that belong to one node or task, hold no task back.</summary>
-    private static bool IsClaimed(ServiceRecord service, Mount mount) =>
-        !service.Spec.Mode.IsGlobal() && ServiceVolumes.NameOf(mount, service, slot: 1) is { Length: > 0 };
+    private string? NoteOf(ServiceRecord service, DataPlace place, bool moves) =>
+        place.Kind switch
+        {
+            PlaceKind.Path when moves =>
+                $"the files of bind mount {place.Name} stay behind, and the new node needs that path",
+            PlaceKind.Path => $"the files of bind mount {place.Name} stay behind",
+            PlaceKind.Csi when moves => $"needs the CSI driver to attach cluster volume {place.Name}",
+            PlaceKind.Csi or PlaceKind.Share => null,
+            PlaceKind.Layer => "the large files outside its mounts stay behind",
+            PlaceKind.Volume
+                when before
+                    .VolumeClaimsOf(place.NodeId, place.Name)
+                    .Any(claim => claim.Key.Service == service.Spec.Name) => null,
+            _ => $"the data of the volume at {place.Users[0].Target} stays behind",
+        };
 }

@@ -18,8 +18,8 @@ internal static class NodeFacts
     private static NodeDescription Lasting(NodeDescription description) =>
         description with
         {
-            Images = [], Volumes = [], SharedVolumes = [], TcpPorts = [], UdpPorts = [], TunnelKeys = [], DataPathAddress = default,
+            Images = [], Inventory = NodeInventory.Empty, TcpPorts = [], UdpPorts = [], TunnelKeys = [], DataPathAddress = default,
             BridgeSubnet = default, RoutedSubnets = [], Attachments = [], IsPoolNearlyFull = false,
-            CsiDrivers = [], CsiBoot = "", HeldVolumes = [], HasMoreVolumes = false, Encryption = null,
+            CsiDrivers = [], CsiBoot = "", Encryption = null,
         };
 }

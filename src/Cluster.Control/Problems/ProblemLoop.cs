@@ -113,6 +113,7 @@ public sealed class ProblemLoop(StoreView start)
             .. OfServices(CrashRules.FindCrashLoop),
             .. OfServices(ReplicaRules.Find),
             .. OfServices(JobRules.FindOverdue),
+            BackupRules.FindOmissions(situation),
             .. OfServices(RequestRules.Find),
             .. OfServices(RequestRules.FindFailingTask),
             .. DeployRules.FindOperations(situation),

@@ -1,6 +1,7 @@
 using Cluster.Control.Api;
 using Cluster.Control.Import;
 using Cluster.Control.Routes;
+using Cluster.Control.Volumes;
 using Cluster.Traefik;
 
 namespace Cluster.Control.Releases;
@@ -23,7 +24,7 @@ public sealed record DeployRemarks(IReadOnlyList<string> Warnings, IReadOnlyList
         return new(
             [
                 .. deployment.Notes,
-                .. services.SelectMany(service => OfVolumes(view, service)),
+                .. services.SelectMany(service => OfVolumes(view, service).Concat(OfNewTasks(view, service))),
                 .. OfRoutes(view, services, seesAll),
                 .. unhealthy,
             ],
@@ -54,16 +55,25 @@ public sealed record DeployRemarks(IReadOnlyList<string> Warnings, IReadOnlyList
             before is null || VolumeSplit.Grows(before, after) ? OfVolumes(view, after) : [];
         bool isScaling =
             before is not null && before.Replicas != after.Replicas && RolloutGoal.IsSameVersion(before, after);
+        IEnumerable<string> ofNewTasks = isScaling ? [] : OfNewTasks(view, after);
         return new(
-            [.. kept, .. ofVolumes, .. OfRoutes(view, isScaling ? [] : [after], seesAll)],
+            [.. kept, .. ofVolumes, .. ofNewTasks, .. OfRoutes(view, isScaling ? [] : [after], seesAll)],
             [.. OfDependencies(view, after.DependsOn.Except(before?.DependsOn ?? []))]
         );
     }
 
     private static IEnumerable<string> OfVolumes(StoreView view, ServiceSpec service) =>
         VolumeSplit
-            .Find(service, view.Nodes.SelectMany(static node => node.Description.SharedVolumes))
+            .Find(service, view.Nodes.SelectMany(static node => node.Description.Inventory.ShareNames))
             .Select(volume => VolumeSplit.Describe(service, volume));
+
+    private static IEnumerable<string> OfNewTasks(StoreView view, ServiceSpec service) =>
+        [
+            .. DataWarnings.OfTwoWriters(view, service),
+            .. DataWarnings.OfFailover(view, service),
+            .. DataWarnings.OfAnonymousVolumes(view, service),
+            .. DataWarnings.OfLayers(view, service),
+        ];
 
     /// <summary>Names labels that are not understood, and middlewares that lack their service. A Traefik affects all sites.</summary>
     private static IEnumerable<string> OfRoutes(StoreView view, ServiceSpec[] services, bool seesAll)

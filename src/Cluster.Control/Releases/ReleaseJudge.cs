@@ -71,6 +71,15 @@ public static class ReleaseJudge
             .Take(MaxWarnings)
             .ToValueList();
 
+    /// <summary>Adds what only the new tasks have shown: the volumes of their images.</summary>
+    public static ValueList<string> WarningsOfSuccess(StoreView view, StackRecord stack)
+    {
+        IEnumerable<string> ofData = ReleaseTargets
+            .ServicesInFile(view, stack)
+            .SelectMany(service => Volumes.DataWarnings.OfAnonymousVolumes(view, service.Spec));
+        return WarningsOf(view, stack).Concat(ofData.Select(Shorten)).Take(MaxWarnings).ToValueList();
+    }
+
     private static string? WarningOf(ServiceHealth health)
     {
         string subject = $"service {health.Service.Spec.Name}";

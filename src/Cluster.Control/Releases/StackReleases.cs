@@ -65,7 +65,7 @@ public static class StackReleases
         {
             State = verdict.State,
             Reason = verdict.Reason,
-            Warnings = warns ? ReleaseJudge.WarningsOf(view, stack) : [],
+            Warnings = warns ? ReleaseJudge.WarningsOfSuccess(view, stack) : [],
         };
     }
 

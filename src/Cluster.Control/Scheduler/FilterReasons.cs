@@ -79,7 +79,7 @@ internal static class FilterReasons
 
     public static FilterReason OfVolume(string volume, NodeRecord node)
     {
-        string like = NearestName.Of(volume, node.Description.Volumes) is { } nearest ? $", but {nearest}" : "";
+        string like = NearestName.Of(volume, node.Description.Inventory.Names) is { } nearest ? $", but {nearest}" : "";
         return new(
             $"external volume {volume}", $"it has no volume of this name{like}",
             $"cluster volume move {volume} {node.Spec.Name}; or create it there, with separate data");
@@ -91,9 +91,10 @@ internal static class FilterReasons
 
     /// <param name="node">The name of the node that has the data.</param>
     public static FilterReason OfData(string volume, string node, string service, bool isMissing) => new(
-        $"data of volume {volume}", isMissing ? $"the data is expected on {node}" : $"the data is on {node}",
+        $"data of {MountData.Describe(volume)}", isMissing ? $"the data is expected on {node}" : $"the data is on {node}",
         $"let the service run on {node}, which must be up, active and suitable; "
-            + $"or cluster service update --release-volumes {service}, to start with the volume of that name that another node has, or an empty one");
+            + $"or cluster service update --release-volumes {service}, to start with "
+            + $"the {(HostPaths.IsPath(volume) ? "directory" : "volume")} of that name that another node has, or an empty one");
 
     public static FilterReason OfNeighbour(ConstraintExpression expression, string service) => new(
         $"constraint {expression.Text}",

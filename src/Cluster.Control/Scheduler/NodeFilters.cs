@@ -55,6 +55,7 @@ internal sealed class NodeFilters
         Csi = new CsiPlacement(template.Container);
         Volumes = new ServiceVolumes(service, template, slot);
         Data = VolumeAffinity.Of(view, service, Volumes, slot);
+        HasOtherData = VolumeAffinity.MayBind(view, service, Volumes);
     }
 
     public string ServiceName { get; }
@@ -68,6 +69,9 @@ internal sealed class NodeFilters
 
     /// <summary>The nodes that have the slot's data.</summary>
     public VolumeAffinity Data { get; }
+
+    /// <summary>Whether data outside named volumes may bind the tasks.</summary>
+    public bool HasOtherData { get; }
 
     /// <summary>The constraints that the node does not meet.</summary>
     public IEnumerable<string> UnmetOn(NodeRecord node) => _constraints.Unmet(node).Select(static one => one.Text);

@@ -65,11 +65,18 @@ public static class RebalancePlan
 
     /// <summary>Whether a task has a volume that its replacement on another node would not find.</summary>
     private static bool HasData(TaskTemplate template, NodeRecord node) => template.Container.Mounts.Any(
-        mount => mount is { Type: MountType.Volume, Storage: null } && !node.Description.SharedVolumes.Contains(mount.Source));
+        mount => mount is { Type: MountType.Volume, Storage: null, Data: not DataUse.Scratch }
+            && !node.Description.Inventory.IsShare(mount.Source));
+
+    /// <summary>Whether a task has data that cannot move: in a directory of its node, an image's volume, or its writable layer.</summary>
+    private static bool HasFixedData(StoreView view, ServiceRecord service, TaskRecord task, NodeRecord node) =>
+        node.Description.Inventory.TaskData.Any(data => data.TaskId == task.Id)
+        || PathClaims.Of(service, service.Spec.Container.Mounts, task.Slot).Any(
+            path => PathClaims.Find(view, path) is not null && node.Description.Inventory.FindPath(path.Path) is not { IsRemote: true });
 
     /// <summary>Returns the task's volumes if all have names, are its alone, and are not moving.</summary>
     private static VolumeGroup? FindMovable(StoreView view, TaskTemplate template, TaskRecord task) =>
-        template.Container.Mounts.Any(static mount => mount is { Type: MountType.Volume, Source: "", Storage: null })
+        template.Container.Mounts.Any(static mount => mount.IsAnonymousVolume() && mount.Data != DataUse.Scratch)
             ? null
             : VolumeGroup.OfNode(view, task.NodeId)
             .FirstOrDefault(group => group.Slots.Count == 1 && group.Tasks.Contains(task)
@@ -94,6 +101,7 @@ public static class RebalancePlan
         foreach (TaskRecord task in candidates.ToArray())
         {
             if (load.Find(task.NodeId) is not { IsAvailable: true, Node: { } from } home) continue;
+            if (HasFixedData(view, service, task, from)) continue;
             VolumeGroup? data = withData && HasData(template, from) ? FindMovable(view, template, task) : null;
             VolumeTargets? targets = data is null ? null : new(view, load, data);
             if (HasData(template, from) && (targets is null || targets.FindPin() is not null)) continue;

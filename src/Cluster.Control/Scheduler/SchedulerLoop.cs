@@ -58,14 +58,14 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
                 break;
             case Table.Volumes:
                 foreach (PlacementGroup group in _groups.Values)
-                    if (group.Filters is { Volumes.All.Count: > 0 }) queue.Services.Add(group.Key.ServiceId);
+                    if (group.Filters is { Volumes.All.Count: > 0 } or { HasOtherData: true }) queue.Services.Add(group.Key.ServiceId);
                 break;
             case Table.CsiVolumes:
                 WakeUsersOfClusterVolumes(queue);
                 break;
             case Table.VolumeClaims:
                 foreach (PlacementGroup group in _groups.Values)
-                    if (group.Filters is { Volumes.All.Count: > 0 }) queue.Services.Add(group.Key.ServiceId);
+                    if (group.Filters is { Volumes.All.Count: > 0 } or { HasOtherData: true }) queue.Services.Add(group.Key.ServiceId);
                 break;
         }
     }
@@ -242,9 +242,11 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
             return true;
         }
 
+        // The node of shared data depends on where the other replicas have just been placed.
+        if (template.Container.Mounts.Any(static mount => mount.Data == DataUse.Shared)) group.Filters = null;
         NodeFilters filters = group.Filters ??=
             new(transaction, service, template, group.Key.Slot) { Load = caches.Load, SlotNode = group.Key.SlotNode };
-        bool isOfSlots = filters.Volumes.IsOfEachSlot || (!filters.Volumes.IsEmpty && VolumeClaims.AreKept(transaction));
+        bool isOfSlots = filters.Volumes.IsOfEachSlot || filters.HasOtherData || (!filters.Volumes.IsEmpty && VolumeClaims.AreKept(transaction));
         if (filters.SlotNode.IsNone && group.Key.Slot == 0 && isOfSlots)
         {
             Divide(transaction, group);
@@ -275,6 +277,7 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
             group.Queue.Remove(next);
             TaskRecord task = transaction.GetTask(next.Id)!;
             ValueList<ExpectedVolume> data = VolumeExpectations.Of(transaction, node.Id, filters.Volumes.All);
+            if (filters.Data.Paths.Count > 0) data = [.. data, .. PathClaims.ExpectedOn(transaction, node.Node!, filters.Data.Paths)];
             Assign(task, task with { NodeId = node.Id, HostPorts = ports, Generic = filters.TakeGeneric(node), Volumes = data, Status = assigned },
                 context);
             filters.Csi.Take(transaction, next.Id, node.Node!, context);

@@ -84,7 +84,9 @@ internal static class SnapshotChecks
     public static bool IsRetired(StoreView view, SnapshotVolume volume) =>
         view.FindNodeByName(volume.Node) is null
         && !view.VolumeClaims.Any(claim => claim.Key.Volume == volume.Name)
-        && !view.Nodes.Any(node => node.Description.HeldVolumes.Any(held => held.Identity.IdText == volume.DataId));
+        && !view
+            .Nodes.SelectMany(node => node.Description.Inventory.Named(volume.Name))
+            .Any(held => held.Identity.IdText == volume.DataId);
 
     private static bool IsValid(StoreView view, SnapshotVolume volume) =>
         VolumeValidator.IsName(volume.Name)
@@ -95,7 +97,7 @@ internal static class SnapshotChecks
     {
         IEnumerable<VolumeClaim> unsaved =
             from service in StackMembers.ServicesOf(view, stack)
-            let written = new ServiceVolumeNames([service], static mount => mount is { ReadOnly: false, Storage: null })
+            let written = new ServiceVolumeNames([service], static mount => !mount.ReadOnly && mount.IsNamedVolume())
             from claim in view.VolumeClaimsOfService(service.Spec.Name)
             where !claim.NodeId.IsNone && claim.Key.Slot <= service.Spec.Replicas
             where written.ServicesOf(claim.Key.Volume).Length > 0

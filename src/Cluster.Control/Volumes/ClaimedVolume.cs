@@ -54,7 +54,7 @@ internal sealed class ClaimedVolume
     /// <summary>Returns null if nothing expects a volume of this name on the node.</summary>
     public static ClaimedVolume? Find(StoreView view, NodeId node, string name)
     {
-        VolumeClaim[] claims = [.. view.VolumeClaimsOfNode(node).Where(claim => claim.Key.Volume == name)];
+        VolumeClaim[] claims = HostPaths.IsPath(name) ? [] : [.. view.VolumeClaimsOf(node, name)];
         VolumeRecord? record = view.FindVolume(node, name);
         if (record is { Phase: VolumePhase.Removing })
         {
@@ -72,12 +72,10 @@ internal sealed class ClaimedVolume
         return [.. claimed.Union(recorded).Order(StringComparer.Ordinal)];
     }
 
-    /// <summary>Returns the volumes of this name on all nodes, including removed ones. It reads all claims.</summary>
+    /// <summary>Returns the volumes of this name on all nodes, including removed ones.</summary>
     public static ClaimedVolume[] Named(StoreView view, string name)
     {
-        IEnumerable<NodeId> claimed = view
-            .VolumeClaims.Where(claim => claim.Key.Volume == name && !claim.NodeId.IsNone)
-            .Select(static claim => claim.NodeId);
+        IEnumerable<NodeId> claimed = view.VolumeClaimsNamed(name).Select(static claim => claim.NodeId);
         IEnumerable<NodeId> recorded = view
             .Volumes.Where(volume => volume.Name == name)
             .Select(static volume => volume.NodeId);

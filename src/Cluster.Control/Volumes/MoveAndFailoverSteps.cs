@@ -274,7 +274,7 @@ internal sealed class MoveAndFailoverSteps(WorkingTransaction view, NodeSet load
         NodeRecord target = view.GetNode(move.Target)!;
 
         // Until the target has described the new volumes, they would count as missing.
-        bool describesAll = target.Description is { IdentifiesVolumes: true, HasMoreVolumes: false };
+        bool describesAll = target.Description is { IdentifiesVolumes: true, Inventory.IsIncomplete: false };
         if (describesAll && group.Names.Any(name => target.LiveVolume(name) is null)) return;
         VolumeIdentity IdentityOf(string name) => target.LiveVolume(name)?.Identity ?? default;
         foreach (VolumeClaim claim in view.VolumeClaimsOfNode(group.Home)

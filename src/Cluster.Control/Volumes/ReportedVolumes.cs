@@ -4,12 +4,13 @@ namespace Cluster.Control.Volumes;
 internal static class ReportedVolumes
 {
     /// <summary>Returns the volume of this name that the node has, or null.</summary>
-    public static HeldVolume? LiveVolume(this NodeRecord node, string name) =>
-        node.Description.HeldVolumes.FirstOrDefault(held => held.Kind == HeldVolumeKind.Live && held.Name == name);
+    public static HeldVolume? LiveVolume(this NodeRecord node, string name) => node.Description.Inventory.Live(name);
 
     /// <summary>Returns the node's entry for a volume and its id, of any kind and generation, or null.</summary>
     public static HeldVolume? EntryFor(this NodeRecord node, string name, VolumeIdentity identity) =>
-        node.Description.HeldVolumes.FirstOrDefault(held => held.Identity.Id == identity.Id && held.Name == name);
+        identity.IsNone
+            ? null
+            : node.Description.Inventory.Named(name).FirstOrDefault(held => held.Identity.Id == identity.Id);
 
     public static bool IsMember(this NodeRecord? node) => node is { Status.HasLeft: false };
 
@@ -49,11 +50,11 @@ internal static class ReportedVolumes
         {
             // Nodes do not report anonymous volumes, which a service can nevertheless mount by name.
             bool mayBeAnonymous = volume.Name.Length == 64 && volume.Name.All(char.IsAsciiHexDigitLower);
-            return !node.HasMoreVolumes && !(mayBeAnonymous && volume.Identity.IsNone);
+            return !node.Inventory.IsIncomplete && !(mayBeAnonymous && volume.Identity.IsNone);
         }
 
         // An older agent reports only names, and late. They are exact only in the first report after a recovery.
-        return volume.IsUnconfirmed && !node.Volumes.Contains(volume.Name) && node.TellsAllVolumesUpTo(volume.Name);
+        return volume.IsUnconfirmed && node.Lacks(volume.Name);
     }
 }
 

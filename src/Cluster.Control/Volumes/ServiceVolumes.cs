@@ -22,14 +22,16 @@ internal sealed class ServiceVolumes
     /// <param name="slot">The slot being placed, or 0 for any.</param>
     public ServiceVolumes(ServiceRecord service, TaskTemplate template, int slot)
     {
-        Mount[] mounts =
-            [.. template.Container.Mounts.Where(static mount => mount is { Type: MountType.Volume, Source.Length: > 0, Storage: null })];
+        Mounts = template.Container.Mounts;
+        Mount[] mounts = [.. Mounts.Where(MountData.IsNamedVolume)];
+        Shared =
+            [.. mounts.Where(static mount => mount.Data == DataUse.Shared).Select(mount => NameOf(mount, service, slot)).OfType<string>()];
         Mount[] own = [.. mounts.Where(mount => NameOf(mount, service, 0) is null && NameOf(mount, service, 1) is not null)];
         IsOfEachSlot = slot == 0 && own.Length > 0;
         Slot = own.Length > 0 ? slot : 0;
         _names = [.. (slot > 0 && own.Length > 0 ? own : mounts).Select(mount => NameOf(mount, service, slot)).OfType<string>()];
         All = [.. mounts.Select(mount => NameOf(mount, service, slot)).OfType<string>().Distinct(StringComparer.Ordinal)];
-        _external = [.. mounts.Where(static mount => mount.IsExternal).Select(mount => NameOf(mount, service, slot)).OfType<string>()];
+        _external = [.. Mounts.Where(static mount => mount.IsExternal).Select(mount => NameOf(mount, service, slot)).OfType<string>()];
     }
 
     /// <summary>Whether each slot has different volumes.</summary>
@@ -41,11 +43,17 @@ internal sealed class ServiceVolumes
     /// <summary>All volumes of one slot, both its own and the common ones.</summary>
     public IReadOnlyList<string> All { get; }
 
+    /// <summary>The volumes among <see cref="All"/> on whose node all replicas run.</summary>
+    public IReadOnlyList<string> Shared { get; }
+
+    /// <summary>The template's mounts of all kinds.</summary>
+    public ValueList<Mount> Mounts { get; }
+
     public bool IsEmpty => _names.Length == 0;
 
     public bool AreOn(NodeRecord node) => FindOn(node).Length > 0;
 
-    public int CountOn(NodeRecord node) => _names.Count(name => node.Description.Volumes.Contains(name));
+    public int CountOn(NodeRecord node) => _names.Count(name => node.Description.Inventory.Has(name));
 
     /// <summary>
     /// Returns the first external volume that the node lacks, or null if there is none. A node whose volume list is
@@ -54,7 +62,7 @@ internal sealed class ServiceVolumes
     public string? FindMissing(NodeRecord node)
     {
         foreach (string name in _external)
-            if (node.Description.Volumes is { Count: < NodeDescription.MaxVolumes } told && !told.Contains(name)) return name;
+            if (node.Description.Lacks(name)) return name;
         return null;
     }
 
@@ -64,7 +72,7 @@ internal sealed class ServiceVolumes
     public string FindOn(NodeRecord node)
     {
         foreach (string name in _names)
-            if (node.Description.Volumes.Contains(name)) return name;
+            if (node.Description.Inventory.Has(name)) return name;
         return "";
     }
 

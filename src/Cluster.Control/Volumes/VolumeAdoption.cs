@@ -6,7 +6,9 @@ namespace Cluster.Control.Volumes;
 public static class VolumeAdoption
 {
     public static bool IsReported(StoreView view, string name, NodeId node) =>
-        view.GetNode(node)?.LiveVolume(name) is not null;
+        HostPaths.IsPath(name)
+            ? PathAdoption.IsReported(view.GetNode(node), name)
+            : view.GetNode(node)?.LiveVolume(name) is not null;
 
     /// <param name="node">The node that has the volume.</param>
     /// <param name="formerNode">The name or id of the node on which the data is expected, or empty.</param>
@@ -26,6 +28,11 @@ public static class VolumeAdoption
         if (transaction.GetNode(node) is not { Status.State: NodeState.Ready } target)
         {
             return ClusterError.FailedPrecondition($"node {VolumeTexts.NameOf(transaction, node)} is down");
+        }
+
+        if (HostPaths.IsPath(name))
+        {
+            return PathAdoption.Adopt(transaction, name, target, formerNode);
         }
 
         if (target.Description is { IdentifiesVolumes: false } && !target.Status.IsUnheard)

@@ -32,6 +32,9 @@ internal sealed class VolumeAffinity
     /// <summary>What happens to one of the volumes, and whether it is on its way. Null if nothing does.</summary>
     private (string Text, bool IsUnderWay)? Move { get; init; }
 
+    /// <summary>The bind mounts whose claims bind the task.</summary>
+    public IReadOnlyList<ClaimedPath> Paths { get; private init; } = [];
+
     private bool IsNodeGone { get; init; }
 
     /// <summary>The user of a one-off task must not be advised to release the data of its service.</summary>
@@ -46,18 +49,106 @@ internal sealed class VolumeAffinity
     /// <param name="slot">The task's slot, or 0 for no particular slot, as in global services.</param>
     public static VolumeAffinity Of(StoreView view, ServiceRecord service, ServiceVolumes volumes, int slot)
     {
-        if (slot == 0 || volumes.All.Count == 0 || !VolumeClaims.AreKept(view)) return None;
+        if (slot == 0 || !VolumeClaims.AreKept(view)) return None;
         if (service.Spec.Container.OneOff is { } origin && view.GetService(origin.ServiceId) is { } owner)
         {
             VolumeAffinity data = OfOneOff(view, owner, volumes, origin.Slot);
             return new(data._places, [.. data.Nodes], data.IsOfClaims)
             {
-                Move = data.Move, IsNodeGone = data.IsNodeGone, Problem = data.Problem, IsOfOneOffTask = true,
+                Move = data.Move, IsNodeGone = data.IsNodeGone, Problem = data.Problem, Paths = data.Paths, IsOfOneOffTask = true,
             };
         }
 
-        VolumeClaim[] own =
-            [.. volumes.All.Select(volume => view.GetVolumeClaim(new(service.Spec.Name, slot, volume))).OfType<VolumeClaim>()];
+        VolumeAffinity affinity = volumes.All.Count == 0 ? None : OfVolumes(view, service, volumes, slot);
+        return affinity.WithRestored(view, service, slot).WithPaths(view, service, volumes, slot);
+    }
+
+    /// <summary>Whether anything but named volumes may bind the service's tasks, so that each slot is placed on its own.</summary>
+    public static bool MayBind(StoreView view, ServiceRecord service, ServiceVolumes volumes)
+    {
+        if (view.Cluster?.Spec.Restore is not null) return true;
+        ServiceRecord? owner = service.Spec.Container.OneOff is { } origin ? view.GetService(origin.ServiceId) : service;
+        return owner is not null && PathClaims.AreKept(view) && volumes.Mounts.Any(mount => MountData.HoldsTasks(owner.Spec, mount));
+    }
+
+    /// <summary>Returns the slot's claim. Without one, a slot follows the other replicas to a shared volume.</summary>
+    private static VolumeClaim? ClaimOf(StoreView view, ServiceRecord service, ServiceVolumes volumes, int slot, string volume)
+    {
+        VolumeClaim? own = view.GetVolumeClaim(new(service.Spec.Name, slot, volume));
+        if (own is { NodeId.IsNone: false } || !volumes.Shared.Contains(volume)) return own;
+        return view.VolumeClaimsNamed(volume).FirstOrDefault(claim => claim.Key.Service == service.Spec.Name) ?? own;
+    }
+
+    /// <summary>Before any replica has claimed shared data, the first one that is placed decides the node.</summary>
+    private static VolumeAffinity OfFirstReplica(StoreView view, ServiceRecord service, string data)
+    {
+        TaskRecord? first = view.TasksOfService(service.Id).FirstOrDefault(task =>
+            task.IsCurrent() && task.HoldsNode() && !task.IsPrePull()
+            && view.GetTemplate(task.Template)?.Container.Mounts == service.Spec.Container.Mounts);
+        if (first is null || view.GetNode(first.NodeId) is not { } node) return None;
+        bool isRemote = node.Description.Inventory.IsShare(data) || node.Description.Inventory.FindPath(data) is { IsRemote: true };
+        return isRemote ? None : new([new Place(data, node.Id, node.Name)], [node.Id], isOfClaims: false);
+    }
+
+    /// <summary>A new volume goes to the node that has the anonymous volume whose data it takes over.</summary>
+    private static VolumeAffinity OfTakeover(StoreView view, ServiceRecord service, ServiceVolumes volumes, int slot)
+    {
+        IEnumerable<NodeRecord> lastUsed = view.TasksOfSlot(service.Id, slot).OrderByDescending(static task => task.Meta.CreatedVersion)
+            .Select(task => view.GetNode(task.NodeId)).OfType<NodeRecord>();
+        foreach (NodeRecord node in lastUsed.Concat(view.Nodes).Where(ReportedVolumes.IsMember))
+        {
+            foreach (TaskData data in node.Description.Inventory.TaskData.Where(data => data.Service == service.Spec.Name && data.Slot == slot))
+            {
+                Mount? mount = volumes.Mounts.FirstOrDefault(mount => mount.IsNamedVolume() && mount.Target.TrimEnd('/') == data.Target);
+                if (mount is { NoCopy: false, Subpath: "", IsExternal: false })
+                    return new([new Place(data.Name, node.Id, node.Name)], [node.Id], isOfClaims: false);
+            }
+        }
+
+        return None;
+    }
+
+    /// <summary>During a restore, a task goes to the node that has the files of its anonymous volumes.</summary>
+    private VolumeAffinity WithRestored(StoreView view, ServiceRecord service, int slot)
+    {
+        if (view.Cluster?.Spec.Restore is null) return this;
+        string prefix = RestoredVolumes.PrefixOf(service.Spec.Name, slot);
+        NodeRecord? node = view.Nodes.FirstOrDefault(one => one.IsMember() && one.Description.Inventory.HasAnyWithPrefix(prefix));
+        return node is null ? this : Narrow(new Place(prefix + '*', node.Id, node.Name), [node.Id]);
+    }
+
+    private VolumeAffinity WithPaths(StoreView view, ServiceRecord service, ServiceVolumes volumes, int slot)
+    {
+        VolumeAffinity affinity = this;
+        NodeId preferred = default;
+        foreach (ClaimedPath path in PathClaims.AreKept(view) ? PathClaims.Of(service, volumes.Mounts, slot) : [])
+        {
+            if (PathClaims.Find(view, path) is { } claim)
+            {
+                Place place = new(path.Path, claim.NodeId, VolumeClaims.LastNodeOf(view, claim));
+                affinity = affinity.Narrow(place, PathClaims.NodesWith(view, path, claim), path);
+                if (PathClaims.PrefersHome(view, service, path, claim)) preferred = claim.NodeId;
+            }
+            else if (path.Mount.Data == DataUse.Shared && OfFirstReplica(view, service, path.Path) is { IsBound: true } first)
+            {
+                affinity = affinity.Narrow(first._places[0], first.Nodes);
+            }
+        }
+
+        return affinity.Nodes.Contains(preferred) ? affinity.Narrow(place: null, [preferred]) : affinity;
+    }
+
+    private VolumeAffinity Narrow(Place? place, IReadOnlyList<NodeId> nodes, ClaimedPath? path = null) =>
+        new(place is null ? _places : [.. _places, place], [.. nodes.Where(Allows)], IsOfClaims || path is not null)
+        {
+            Move = Move, IsNodeGone = IsNodeGone, Problem = Problem, Paths = path is null ? Paths : [.. Paths, path],
+        };
+
+    private static VolumeAffinity OfVolumes(StoreView view, ServiceRecord service, ServiceVolumes volumes, int slot)
+    {
+        VolumeClaim[] own = [.. volumes.All.Select(volume => ClaimOf(view, service, volumes, slot, volume)).OfType<VolumeClaim>()];
+        if (volumes.Shared is [var shared, ..] && own.All(static claim => claim.NodeId.IsNone)
+            && OfFirstReplica(view, service, shared) is { IsBound: true } beside) return beside;
         if (own.Length > 0)
         {
             Place[] places =
@@ -81,13 +172,17 @@ internal sealed class VolumeAffinity
             };
         }
 
-        return HasUsed(view, service, volumes) ? None : OfNodes(view, PlacementConstraints.Of(service.Spec.Placement), volumes.All);
+        VolumeAffinity prepared = HasUsed(view, service, volumes)
+            ? None
+            : OfNodes(view, PlacementConstraints.Of(service.Spec.Placement), volumes.All);
+        return prepared.IsBound ? prepared : OfTakeover(view, service, volumes, slot);
     }
 
     /// <summary>A one-off task follows its service's claims, or else a task of it that has yet to claim, or else the nodes' volumes.</summary>
     private static VolumeAffinity OfOneOff(StoreView view, ServiceRecord owner, ServiceVolumes volumes, int slot)
     {
         if (Of(view, owner, volumes, slot) is { IsOfClaims: true } claimed) return claimed;
+        if (volumes.All.Count == 0) return None;
         NodeRecord[] busy =
         [
             .. view.TasksOfService(owner.Id).Where(task => task.HoldsNode() && (slot == 0 || task.Slot == slot))
@@ -124,7 +219,8 @@ internal sealed class VolumeAffinity
     }
 
     /// <summary>Whether a change of the node may outdate this affinity, although the claims stay the same.</summary>
-    public bool DependsOn(NodeId node) => IsOfClaims && (Problem.Length > 0 || IsNodeGone || Nodes.Count == 0 || Nodes.Contains(node));
+    public bool DependsOn(NodeId node) =>
+        IsOfClaims && (Paths.Count > 0 || Problem.Length > 0 || IsNodeGone || Nodes.Count == 0 || Nodes.Contains(node));
 
     public bool Allows(NodeId node) => !IsBound || Nodes.Contains(node);
 
@@ -157,6 +253,10 @@ internal sealed class VolumeAffinity
         string release = IsOfOneOffTask
             ? "--no-volumes runs the command elsewhere without that data"
             : $"'cluster service update --release-volumes {service}' starts it elsewhere without that data";
+        if (Paths is [var path, ..])
+            release = $"'cluster volume adopt --node NODE {path.Path}' starts it where you have copied that directory, {release}";
+        if (Nodes.Count == 0 && _places.FirstOrDefault(place => HostPaths.IsPath(place.Volume) && load.Find(place.NodeId)?.Node is null) is { } lost)
+            return $"no suitable node ({lost.NodeName} was removed from the cluster, and had its data in directory {lost.Volume}); {release}";
         if (Nodes.Count != 1)
         {
             string places = string.Join(", ", _places.Select(place => $"{place.Volume} on {place.NodeName}").Distinct());
@@ -166,15 +266,17 @@ internal sealed class VolumeAffinity
         }
 
         NodeRecord? node = load.Find(Nodes[0])?.Node;
-        Place[] there = [.. _places.Where(place => place.NodeId == Nodes[0])];
-        string name = there[0].NodeName;
-        string volumes = string.Join(" and ", there.Select(static place => place.Volume).Distinct());
+        string name = node?.Name ?? _places.First(place => place.NodeId == Nodes[0]).NodeName;
+        IEnumerable<string> there = _places.Where(place => place.NodeId == Nodes[0] || HostPaths.IsPath(place.Volume))
+            .Select(static place => place.Volume).Distinct();
+        string volumes = string.Join(
+            " and ", there.GroupBy(HostPaths.IsPath).Select(static kind => MountData.Describe(string.Join(" and ", kind))));
         if (node is { Status: { State: NodeState.Ready, HasLeft: false }, Spec.Availability: NodeAvailability.Active })
         {
             string unmet = string.Join(" and ", unmetOn(node));
             string why = unmet.Length > 0 ? $"does not meet {unmet}" : $"cannot run it: {others}";
             string remedy = unmet.Length > 0 ? $"give {name} the label or correct the constraint" : $"free resources on {name}";
-            return $"no suitable node (its data in volume {volumes} is on {name}, which {why}); {remedy}, or {release}";
+            return $"no suitable node (its data in {volumes} is on {name}, which {why}); {remedy}, or {release}";
         }
 
         (string state, string wayBack) = node switch
@@ -186,7 +288,7 @@ internal sealed class VolumeAffinity
                 (node.Spec.Availability == NodeAvailability.Drain ? "is drained" : "is paused",
                     $"'cluster node update --availability active {name}' resumes it there"),
         };
-        return $"no suitable node ({name} {state}, and has its data in volume {volumes}); {wayBack}, {release}";
+        return $"no suitable node ({name} {state}, and has its data in {volumes}); {wayBack}, {release}";
     }
 
     /// <summary>
@@ -196,16 +298,17 @@ internal sealed class VolumeAffinity
     private static VolumeAffinity OfNodes(StoreView view, PlacementConstraints constraints, IReadOnlyList<string> volumes)
     {
         NodeRecord[] suitable = [.. view.Nodes.Where(constraints.Matches)];
-        Place[] places = PlacesOf(static (view, node) => view.VolumeClaimsOfNode(node.Id).Select(static claim => claim.Key.Volume));
-        if (places.Length == 0) places = PlacesOf(static (_, node) => node.Description.Volumes.Except(node.Description.SharedVolumes));
+        Place[] places = PlacesOf((node, volume) => view.VolumeClaimsOf(node.Id, volume).Any());
+        if (places.Length == 0)
+            places = PlacesOf(static (node, volume) => node.Description.Inventory.Has(volume) && !node.Description.Inventory.IsShare(volume));
         if (places.Length == 0) return None;
         var nodes = places.GroupBy(static place => place.NodeId).ToArray();
         int most = nodes.Max(static node => node.Count());
         return new(places, [.. nodes.Where(node => node.Count() == most).Select(static node => node.Key)], isOfClaims: false);
 
-        Place[] PlacesOf(Func<StoreView, NodeRecord, IEnumerable<string>> volumesOf) =>
+        Place[] PlacesOf(Func<NodeRecord, string, bool> has) =>
         [
-            .. suitable.SelectMany(node => volumesOf(view, node).Intersect(volumes, StringComparer.Ordinal)
+            .. suitable.SelectMany(node => volumes.Where(volume => has(node, volume))
                 .Select(volume => new Place(volume, node.Id, node.Spec.Name))),
         ];
     }

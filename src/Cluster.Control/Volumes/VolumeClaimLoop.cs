@@ -11,6 +11,10 @@ internal sealed class VolumeClaimLoop : IControlLoop
     {
         if (change is { Before: ClusterRecord before, After: ClusterRecord after }) queue.Other |= before.FeatureLevel != after.FeatureLevel;
         if (change is { Before: null, After: ServiceRecord service }) queue.Services.Add(service.Id);
+
+        // A bind mount holds only a single replica.
+        if (change is { Before: ServiceRecord was, After: ServiceRecord now } && VolumeSplit.MaxReplicasOf(now.Spec) <= 1
+            && VolumeSplit.MaxReplicasOf(was.Spec) > 1 && now.Spec.Container.Mounts.Any(MountData.IsDataPath)) queue.Services.Add(now.Id);
     }
 
     public ReconcileResult Reconcile(WorkingTransaction transaction, WorkQueue queue, ReconcileContext context)
@@ -38,7 +42,10 @@ internal sealed class VolumeClaimLoop : IControlLoop
 
             // A new leader comes here too, and must not take a claim from the data that it names.
             List<VolumeClaim> claims =
-                [.. VolumeClaims.FindChanges(transaction, task, context.Now).Where(claim => transaction.GetVolumeClaim(claim.Key) is null)];
+            [
+                .. VolumeClaims.FindChanges(transaction, task, context.Now)
+                    .Where(claim => claim.Key.IsPath || transaction.GetVolumeClaim(claim.Key) is null),
+            ];
             if (!context.HasRoom(claims.Count)) return false;
             foreach (VolumeClaim claim in claims) context.Put(claim);
         }

@@ -34,10 +34,10 @@ internal static class VolumeClaims
         if (!AreKept(view) || !task.SlotNode.IsNone || !HasRun(task.Status) || view.GetNode(task.NodeId) is not { } node
             || view.GetTemplate(task.Template) is not { Container.Mounts.IsEmpty: false } template
             || view.GetService(task.ServiceId) is not { } service || HasSuccessor(view, task)) return [];
-        List<VolumeClaim> changes = [];
+        List<VolumeClaim> changes = [.. PathClaims.FindChanges(view, service, task, now)];
         foreach (string volume in new ServiceVolumes(service, template, task.Slot).All)
         {
-            if (node.Description.SharedVolumes.Contains(volume)) continue;
+            if (node.Description.Inventory.IsShare(volume)) continue;
             VolumeClaimKey key = KeyOf(service, task.Slot, volume);
             VolumeClaim? known = view.GetVolumeClaim(key);
 
@@ -86,7 +86,8 @@ internal static class VolumeClaims
             if (IsOfRemovedNode(transaction, claim) && IsAtRest(claim)) transaction.Put(claim with { NodeId = node, FormerNode = "" });
 
         // Claims stay with the record of a volume that is moving or failing over. VolumeLoop returns both if that fails.
-        bool IsAtRest(VolumeClaim claim) => transaction.FindVolume(claim.NodeId, claim.Key.Volume)?.Move is null;
+        // A path has no identity that would tell a new machine of this name from the old one.
+        bool IsAtRest(VolumeClaim claim) => !claim.Key.IsPath && transaction.FindVolume(claim.NodeId, claim.Key.Volume)?.Move is null;
     }
 
     public static bool IsOfRemovedNode(StoreView view, VolumeClaim claim) => !claim.NodeId.IsNone && view.GetNode(claim.NodeId) is null;
@@ -106,18 +107,19 @@ internal static class VolumeClaims
     public static void Review(WorkingTransaction transaction, NodeRecord before, NodeRecord after)
     {
         NodeDescription was = before.Description, now = after.Description;
-        if (was.Volumes == now.Volumes && was.SharedVolumes == now.SharedVolumes) return;
+        if (was.Inventory == now.Inventory) return;
         foreach (VolumeClaim claim in transaction.VolumeClaimsOfNode(after.Id))
         {
             string volume = claim.Key.Volume;
-            bool isGone = was.Volumes.Contains(volume) && !now.Volumes.Contains(volume) && now.TellsAllVolumesUpTo(volume) && !IsInUse(claim);
+            bool isGone = was.Inventory.Has(volume) && now.Lacks(volume) && !IsInUse(claim);
 
             isGone &= !now.IdentifiesVolumes && !claim.IsUnconfirmed;
 
             // A move takes the volume off its node for a while, and a volume with copies outlives the loss of its
             // files.
             isGone &= transaction.FindVolume(after.Id, volume) is not ({ IsClosed: true } or { HasCopies: true });
-            if (isGone || now.SharedVolumes.Contains(volume)) transaction.Delete(claim);
+            if (isGone || now.Inventory.IsShare(volume) || (claim.Key.IsPath && PathClaims.IsObsolete(transaction, claim, after)))
+                transaction.Delete(claim);
         }
 
         bool IsInUse(VolumeClaim claim) => transaction.FindServiceByName(claim.Key.Service) is { } service

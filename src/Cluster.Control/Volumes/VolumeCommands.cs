@@ -106,7 +106,7 @@ public static class VolumeCommands
         if (homes.Length == 0)
         {
             homes = Among(view.Nodes
-                .Where(one => one.Description.Volumes.Contains(name)
+                .Where(one => one.Description.Inventory.Has(name)
                 || (isCreated && one.Id == node && VolumeValidator.IsName(name)))
                 .Select(static one => one.Id));
         }
@@ -119,7 +119,7 @@ public static class VolumeCommands
             return ClusterError.FailedPrecondition($"volume {name} has its primary on another node: leave out --node");
         if (view.FindVolume(home, name) is { Phase: VolumePhase.Removing })
             return ClusterError.FailedPrecondition($"volume {name} is being removed: its node has yet to delete it");
-        return view.GetNode(home)?.Description.SharedVolumes.Contains(name) == true
+        return view.GetNode(home)?.Description.Inventory.IsShare(name) == true
             ? ClusterError.FailedPrecondition(
             $"volume {name} mounts other storage, which the cluster neither copies nor moves")
             : VolumeGroup.Of(view, home, name);

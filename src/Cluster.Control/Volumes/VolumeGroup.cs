@@ -45,7 +45,7 @@ internal sealed class VolumeGroup(NodeId home)
 
                 // A volume that the task has yet to create counts only if it must be created for copies.
                 if (groups.ContainsKey(name) || (task.IsCurrent() && !isClaimedElsewhere && !IsPassing(view, id, name)
-                    && (node.Volumes.Contains(name)
+                    && (node.Inventory.Has(name)
                         || PolicyOf(view, service, task.Slot, name).Or(DefaultOf(view)).Copies > 1)))
                     group = Use(WorkQueue.SlotOf(task), name) ?? group;
             }
@@ -63,7 +63,7 @@ internal sealed class VolumeGroup(NodeId home)
 
         VolumeGroup? Use(SlotKey slot, string name)
         {
-            if (node.SharedVolumes.Contains(name) || view.FindVolume(id, name) is { Phase: VolumePhase.Removing })
+            if (node.Inventory.IsShare(name) || view.FindVolume(id, name) is { Phase: VolumePhase.Removing })
                 return null;
             VolumeGroup group = Named(name);
             if (ofSlot.TryGetValue(slot, out VolumeGroup? other) && other != group)

@@ -103,7 +103,7 @@ internal sealed class VolumeIdentityLoop : IControlLoop
         if (_identified.Count > 0)
         {
             IEnumerable<NodeRecord> holders = view.Nodes.Where(node =>
-                node.Description.HeldVolumes.Any(held => _identified.Contains(held.Name))
+                _identified.Any(name => node.Description.Inventory.Named(name).Any())
             );
             queue.Nodes.UnionWith(holders.Select(static node => node.Id));
         }
@@ -123,10 +123,9 @@ internal sealed class VolumeIdentityLoop : IControlLoop
             || before.Status.State != after.Status.State
             || before.Status.HasLeft != after.Status.HasLeft
             || before.Status.IsUnheard != after.Status.IsUnheard
-            || before.Description.HeldVolumes != after.Description.HeldVolumes
-            || before.Description.HasMoreVolumes != after.Description.HasMoreVolumes
-            || before.Description.IdentifiesVolumes != after.Description.IdentifiesVolumes
-            || before.Description.Volumes != after.Description.Volumes;
+            || before.Description.Inventory.Volumes != after.Description.Inventory.Volumes
+            || before.Description.Inventory.IsIncomplete != after.Description.Inventory.IsIncomplete
+            || before.Description.IdentifiesVolumes != after.Description.IdentifiesVolumes;
     }
 
     /// <returns>False if the budget ran out.</returns>
@@ -220,7 +219,7 @@ internal sealed class VolumeIdentityLoop : IControlLoop
 
     private bool RetireStaleVolumes(WorkingTransaction transaction, NodeRecord node, ReconcileContext context)
     {
-        foreach (HeldVolume held in node.Description.HeldVolumes)
+        foreach (HeldVolume held in node.Description.Inventory.Volumes.Where(static held => !held.Identity.IsNone))
         {
             bool isUnclaimed =
                 held.Kind == HeldVolumeKind.Live && ClaimedVolume.Find(transaction, node.Id, held.Name) is null;
@@ -229,7 +228,7 @@ internal sealed class VolumeIdentityLoop : IControlLoop
                 continue;
             }
 
-            context.Examined(transaction.CountOf(Table.VolumeClaims));
+            context.Examined(1 + transaction.CountOf(Table.Volumes));
             if (StaleVolumes.FindOriginal(transaction, held) is not { } original)
             {
                 continue;

@@ -234,7 +234,7 @@ internal sealed class VolumeLoop(ControlLoopCaches caches) : IControlLoop
     }
 
     private static VolumeClaim[] ClaimsOf(StoreView view, NodeId node, string name) =>
-        [.. view.VolumeClaimsOfNode(node).Where(claim => claim.Key.Volume == name)];
+        [.. view.VolumeClaimsOf(node, name)];
 
     private static void ApplyPolicy(WorkingTransaction transaction, VolumeGroup group, string name,
         ReconcileContext context)

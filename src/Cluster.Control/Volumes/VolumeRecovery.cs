@@ -13,7 +13,7 @@ internal static class VolumeRecovery
     /// <param name="replaced">The former entry of the recovering machine, which will never report.</param>
     public static void Begin(WorkingTransaction transaction, NodeRecord survivor, NodeId replaced)
     {
-        bool hasVolumes = transaction.VolumeClaims.Any() || transaction.Volumes.Any();
+        bool hasVolumes = transaction.VolumeClaims.Any(static claim => !claim.Key.IsPath) || transaction.Volumes.Any();
         if (!hasVolumes || transaction.Cluster is not { } cluster)
         {
             return;
@@ -32,7 +32,9 @@ internal static class VolumeRecovery
 
         foreach (NodeRecord node in transaction.Nodes.ToList())
         {
-            NodeDescription description = node.Description with { HeldVolumes = [], HasMoreVolumes = false };
+            NodeInventory names = node.Description.Inventory.WithoutIdentities();
+            int level = Math.Max(cluster.FeatureLevel, FeatureLevels.Third);
+            NodeDescription description = node.Description with { Inventory = names.StorableAt(level) };
             if (node.Id == replaced)
             {
                 description = description with { IdentifiesVolumes = true };
@@ -42,7 +44,8 @@ internal static class VolumeRecovery
             transaction.Put(node with { Description = description, Status = status });
         }
 
-        foreach (VolumeClaim claim in transaction.VolumeClaims.Where(static claim => !claim.NodeId.IsNone).ToList())
+        IEnumerable<VolumeClaim> ofVolumes = transaction.VolumeClaims.Where(static claim => !claim.Key.IsPath);
+        foreach (VolumeClaim claim in ofVolumes.Where(static claim => !claim.NodeId.IsNone).ToList())
         {
             transaction.Put(claim with { IsUnconfirmed = true });
         }

@@ -1,3 +1,5 @@
+using Cluster.Control.Orchestrator;
+
 namespace Cluster.Control.Volumes;
 
 /// <summary>
@@ -19,11 +21,20 @@ internal static class VolumeRelease
             if (slot.FirstOrDefault(task => IsWaiting(transaction, task)) is not { } waiting) continue;
             if (transaction.GetTemplate(waiting.Template) is not { } template) continue;
             ServiceVolumes volumes = new(service, template, slot.Key);
-            if (!VolumeAffinity.Of(transaction, service, volumes, slot.Key).IsBound) continue;
+            VolumeAffinity affinity = VolumeAffinity.Of(transaction, service, volumes, slot.Key);
+            if (!affinity.IsBound) continue;
+            VolumeClaim[] paths = [.. affinity.Paths.Select(path => PathClaims.Find(transaction, path)!)];
+            released.AddRange(paths.Select(claim => VolumeClaims.Released(transaction, claim, transaction.Now)));
+
+            // Without the paths, the task goes to its volumes, or they move or fail over.
+            bool areVolumesUsable = volumes.All.Select(volume => transaction.GetVolumeClaim(new(service.Spec.Name, slot.Key, volume)))
+                .All(claim => claim is null || transaction.GetNode(claim.NodeId)?.IsAvailable() == true);
+            if (paths.Length > 0 && (areVolumesUsable || VolumeGroup.RecordsOf(transaction, waiting).Any())) continue;
             VolumeClaim[] claims =
             [
                 .. volumes.All.Select(volume => new VolumeClaimKey(service.Spec.Name, slot.Key, volume))
-                    .Select(key => transaction.GetVolumeClaim(key) ?? new(key, default, transaction.Now)),
+                    .Select(key => transaction.GetVolumeClaim(key) ?? new(key, default, transaction.Now))
+                    .Union(transaction.VolumeClaimsOfService(service.Spec.Name).Where(claim => volumes.Shared.Contains(claim.Key.Volume))),
             ];
 
             // If the node lacks only some of the volumes, the slot keeps the others.
@@ -66,7 +77,7 @@ internal static class VolumeRelease
         if (!task.SlotNode.IsNone) return false;
         if (view.GetNode(task.NodeId) is not { } node) return task.NodeId.IsNone;
         return task.Status is { State: < TaskState.Starting, Error.Length: > 0 }
-            && node.Description.HasMoreVolumes
+            && node.Description.Inventory.IsIncomplete
             && task.Volumes.Any(volume => node.LiveVolume(volume.Name) is null);
     }
 

@@ -46,6 +46,9 @@ internal sealed class VolumeTargets
     {
         if ((FindAbsence(id) ?? FindNamesake(id, isRestoring: false)) is { } obstacle) return obstacle;
         NodeInfo node = _load.Find(id)!;
+        foreach (SlotKey slot in _group.Slots)
+            if (_view.GetService(slot.ServiceId) is { } user && PathClaims.FindMissing(_view, user, slot.Slot, id) is { } path)
+                return $"{node.Node!.Name} lacks the directory {path} of service {user.Spec.Name}";
         foreach ((ServiceRecord service, NodeFilters filters) in _users)
         {
             FilterResult result = filters.Check(_view, node, CountOn(service, id));
@@ -90,10 +93,10 @@ internal sealed class VolumeTargets
             bool isComing = _view.Volumes.Any(
                 other => other.Name == name && other.NodeId != _group.Home && other.Move?.Target == id);
             if (isComing || used.Contains(name) || _view.FindVolume(id, name) is not null
-                || (!isRestoring && node.Description.Volumes.Contains(name)))
+                || (!isRestoring && node.Description.Inventory.Has(name)))
                 return $"{node.Name} has another volume named {name}";
-            if (!isRestoring && !node.Description.TellsAllVolumesUpTo(name))
-                return $"{node.Name} has more than {NodeDescription.MaxVolumes} volumes, perhaps one named {name}";
+            if (!isRestoring && node.Description.MayHaveUnlisted(name))
+                return $"{node.Name} has more volumes than it can report, perhaps one named {name}";
         }
 
         return null;

@@ -66,7 +66,7 @@ internal sealed class DaemonRoles(
 
     public async Task<Result<RestoredCluster>> RestoreAsync(RestoreRequest request, CancellationToken ct)
     {
-        ValueList<string> volumes = engine.VolumesOfServices.Select(static volume => volume.Name).Take(NodeDescription.MaxVolumes).ToValueList();
+        ValueList<string> volumes = engine.VolumeNames.Take(Model.Volumes.NodeInventory.MaxVolumes).ToValueList();
         Result<(ClusterRecord Cluster, NodeRecord Node, ulong Incarnation)> restored = await ClusterRecovery.RestoreAsync(
             request.Backup, request.CsrDer, request.Hostname, volumes, request.RaftMemberId, request.AdvertiseAddress,
             request.DataKey, request.DirectoryOf, new SystemIds(), timeProvider, request.RevokesIdentities, ct);

@@ -106,14 +106,10 @@ internal sealed class RunningAgent : IAgentRole
             DescribeAsync = async ct =>
             {
                 (ValueList<int> tcp, ValueList<int> udp) = OccupiedPorts.Read();
-                (string Name, bool IsShared)[] volumes = [.. engine.VolumesOfServices];
                 NodeDescription machine = await volumeEngine.DescribeAsync(NodeDescriber.Describe(version, options.Labels), ct);
                 return machine with
                 {
                     Resources = containers.LeftOf(machine.Resources),
-                    Volumes = volumes.Select(static volume => volume.Name).Take(NodeDescription.MaxVolumes).ToValueList(),
-                    SharedVolumes = volumes.Where(static volume => volume.IsShared).Select(static volume => volume.Name)
-                        .Take(NodeDescription.MaxVolumes).ToValueList(),
                     CopiesVolumes = true,
                     SnapshotLack = volumeEngine.Snapshots.Lack ?? "",
                     IsPoolNearlyFull = poolAlarm.Update(volumeEngine.PoolSpace),
@@ -135,6 +131,7 @@ internal sealed class RunningAgent : IAgentRole
                 };
             },
             VolumeRequests = new Agent.Volumes.VolumeRequests(volumeEngine.Store, volumeEngine.Snapshots, containers),
+            WatchPaths = paths => volumeEngine.WatchPaths(settings.NodeId, paths),
             FilesDropped = filesDropped,
             TimeProvider = timeProvider,
             Logger = loggers.CreateLogger<AgentHost>(),
@@ -143,7 +140,7 @@ internal sealed class RunningAgent : IAgentRole
         _csi.Changed += _host.DescribeNow;
         network.EncryptionChanged += _host.DescribeNow;
         checks.Obstacles.Changed += _host.DescribeNow;
-        engine.VolumesChanged += _host.DescribeNow;
+        volumeEngine.InventoryChanged += _host.DescribeNow;
         containers.TellManagers = _host.DescribeNow;
         engine.ClusterImages = new ClusterImages(
             () => _host.ConnectedManager is { } manager ? OpenChannel(manager, settings.Tls) : null, timeProvider);
@@ -238,7 +235,7 @@ internal sealed class RunningAgent : IAgentRole
     {
         await _stopping.CancelAsync();
         _engine.Images.Changed -= DescribeImages;
-        _engine.VolumesChanged -= _host.DescribeNow;
+        _volumeEngine.InventoryChanged -= _host.DescribeNow;
         _network.EncryptionChanged -= _host.DescribeNow;
         _checks.Obstacles.Changed -= _host.DescribeNow;
         _containers.TellManagers = null;

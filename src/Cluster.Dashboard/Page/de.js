@@ -243,6 +243,7 @@ export default {
   'import interrupted': 'Import unterbrochen',
   'restore drill failed': 'Wiederherstellungstest fehlgeschlagen',
   'backup failed': 'Backup fehlgeschlagen',
+  'backup incomplete': 'Backup unvollständig',
   'backup overdue': 'Backup überfällig',
   'replica stale': 'Replikat veraltet',
   'data missing': 'Daten fehlen',

@@ -24,6 +24,7 @@ const kinds = {
   'drill-failed': t('restore drill failed'),
   'backup-failed': t('backup failed'),
   'backup-overdue': t('backup overdue'),
+  'backup-incomplete': t('backup incomplete'),
   'replica-stale': t('replica stale'),
   'data-missing': t('data missing'),
   'writes-lost': t('writes lost'),

@@ -38,6 +38,7 @@ internal static class FieldHistory
         (Swap, 52),
         (Container + "DrainPeriod", Clusters),
         (Container + "Readiness", Clusters),
+        (Container + Model.Volumes.MountData.FieldName, Clusters),
         ("Mode.ReplicatedJob.Schedule", Clusters),
         ("Mode.GlobalJob.Schedule", Clusters),
         ("Mode.Replicated.Scaling", Clusters),

@@ -28,7 +28,7 @@ public static class ContainerReader
             Tty = json.Flag("TTY"),
             OpenStdin = json.Flag("OpenStdin"),
             ReadOnlyRoot = json.Flag("ReadOnly"),
-            Mounts = [.. json.Objects("Mounts").Select(MountReader.Read)],
+            Mounts = ReadMounts(json),
             StopSignal = NotEmpty(json.Text("StopSignal")),
             StopGracePeriod = json.Span("StopGracePeriod"),
             DrainPeriod = json.Span("DrainPeriod"),
@@ -93,4 +93,10 @@ public static class ContainerReader
 
     /// <summary>Zero means the image's value.</summary>
     private static TimeSpan? Given(TimeSpan? span) => span is { Ticks: not 0 } ? span : null;
+
+    private static ValueList<Mount> ReadMounts(JsonFields json)
+    {
+        string uses = json.Text(Model.Volumes.MountData.FieldName);
+        return [.. json.Objects("Mounts").Select(mount => Model.Volumes.MountData.Apply(uses, MountReader.Read(mount)))];
+    }
 }

@@ -87,10 +87,14 @@ internal sealed class ImportPlanner(ImportSession session, SourceState source, T
                 .SelectMany(static one => one.Record.Volumes)
                 .Where(copy => copy.Node == node.Name)
                 .Select(static copy => copy.Name);
-            if (node.Description.Volumes.Union(incoming).Count() > NodeDescription.MaxVolumes)
+            int limit =
+                node.Description.FeatureLevel >= Model.FeatureLevels.Fourth
+                    ? Model.Volumes.NodeInventory.MaxVolumes
+                    : Model.Volumes.ReleasedVolumeLists.MaxNames;
+            if (node.Description.Inventory.Names.Union(incoming).Count() > limit)
             {
                 plan.Findings.Obstacles.Add(
-                    $"{node.Name} would have more than {NodeDescription.MaxVolumes} volumes: remove some, or use --map"
+                    $"{node.Name} would have more than {limit} volumes: remove some, or use --map"
                 );
             }
         }

@@ -40,11 +40,11 @@ internal sealed class NewServices(ImportSession session, ImportRecord record)
             {
                 List<Node> nodes = await _daemon.ListNodesAsync(ct);
                 ImportedVolume? unknown = record.Volumes.FirstOrDefault(copy =>
-                    !nodes.Exists(node => node.Spec.Name == copy.Node && node.Description.Volumes.Contains(copy.Name))
+                    !nodes.Exists(node =>
+                        node.Spec.Name == copy.Node && node.ToModel().Description.Inventory.Has(copy.Name)
+                    )
                 );
-                return unknown is null
-                    ? null
-                    : $"{unknown} is missing, or not among the {Model.Objects.NodeDescription.MaxVolumes} volumes that a node reports";
+                return unknown is null ? null : $"{unknown} is missing, or its node has not reported it";
             },
             ct
         );

@@ -71,13 +71,6 @@ internal sealed class CloneCopier(ManagerEventLoop control, NodeVolumeCalls node
 
     private static V1.CreateCloneResponse Describe(ClonePlan plan, StackVolumes found)
     {
-        // The isolation has named the other mounts that are not copied.
-        CloneNames names = new(plan.Stack);
-        IEnumerable<string> anonymous = found
-            .Skipped.Where(static skipped => skipped.Mount is { Source: "", Storage: null })
-            .Select(skipped =>
-                $"{names.Of(skipped.Service)}: the anonymous volume at {skipped.Mount.Target} starts empty"
-            );
         IEnumerable<string> slow = found
             .Volumes.Where(static volume => volume.NeedsFullCopy)
             .Select(static volume =>
@@ -93,7 +86,7 @@ internal sealed class CloneCopier(ManagerEventLoop control, NodeVolumeCalls node
         return new(ClonesService.Describe(plan))
         {
             CopiesVolumes = true,
-            Notes = { anonymous, slow, apart },
+            Notes = { slow, apart },
             Volumes = { found.Volumes.Select(static volume => StackSnapshotCodec.ToProto(volume.ToSaved())) },
         };
     }

@@ -90,7 +90,7 @@ internal sealed partial class CloneVolumeRemover(
 
         // An outdated report would refuse the next clone of this name.
         bool isReported = node
-            .Description.Volumes.Where(names.IsOwn)
+            .Description.Inventory.Names.Where(names.IsOwn)
             .All(name => found.Volumes.Any(volume => volume.Name == name));
         return own.Length == 0 && isReported;
     }

@@ -21,7 +21,7 @@ namespace Cluster.Manager.Dispatcher;
 /// </summary>
 internal sealed class DispatcherService(
     ManagerEventLoop control, AgentSessions sessions, NodeReportsClient leader, AssignmentMessages assignments, Authorizer authorizer,
-    StatusRelay statuses, LoadRelay load, TimeProvider timeProvider)
+    StatusRelay statuses, LoadRelay load, PathWatchRelay paths, TimeProvider timeProvider)
     : V1.Dispatcher.DispatcherBase
 {
     public override async Task Session(
@@ -85,6 +85,7 @@ internal sealed class DispatcherService(
         using SecretSeal seal = new();
         await responses.WriteAsync(await stream.Outgoing.ReadAsync(ct), ct); // the welcome
         if (load.Watch is { } watch) await responses.WriteAsync(watch, ct);
+        if (paths.Watch is { } pathWatch) await responses.WriteAsync(pathWatch, ct);
         if (feed.Begin(sessions.Assignments, AssignmentCodec.DigestToModel(hello.Digest)) is { } first) await SendAsync(first);
         else await responses.WriteAsync(new ManagerMessage { InventoryRequest = new InventoryRequest() }, ct);
 

@@ -42,6 +42,14 @@ internal sealed class SessionInbox
             statuses.Sequence = later.Sequence;
         }
 
+        // A description replaces those before it, and the manager takes only so many in a second.
+        while (message?.News is not null && TakeNews() is { } newer) message = newer;
         return message;
+    }
+
+    private AgentMessage? TakeNews()
+    {
+        while (_places.Reader.TryPeek(out AgentMessage? filler) && filler is null) _places.Reader.TryRead(out _);
+        return _places.Reader.TryPeek(out AgentMessage? next) && next?.News is not null && _places.Reader.TryRead(out _) ? next : null;
     }
 }

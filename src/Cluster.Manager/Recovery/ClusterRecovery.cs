@@ -86,7 +86,7 @@ public static class ClusterRecovery
         ulong incarnation = NextIncarnation(state, timeProvider.GetUtcNow());
         Result<NodeRecord> self = await NewManagerAsync(cluster, csrDer, hostname, raftMemberId, address, ids, timeProvider, ct);
         if (self.Error is { } error) return error;
-        self = self.Value with { Description = self.Value.Description with { Volumes = volumes } };
+        self = self.Value with { Description = self.Value.Description with { Inventory = Model.Volumes.NodeInventory.OfNames(volumes) } };
         LogIdentity log = new(directoryOf(incarnation), cluster.Id, incarnation, raftMemberId, dataKey);
         WriteLog(log, state, self.Value, timeProvider.GetUtcNow(), revokesIdentities);
         return (cluster, self.Value, incarnation);

@@ -28,7 +28,7 @@ internal static class FieldTable
             ["OneOffOrigin"] = new("service_id service slot labels"),
             ["Mount"] = new(
                 "type source target read_only propagation no_copy tmpfs_size_bytes tmpfs_mode volume_labels "
-                    + "subpath creates_source external tmpfs_options",
+                    + "subpath creates_source external tmpfs_options data",
                 host: "storage"
             ),
             ["VolumeStorage"] = new("file_system device options"),

@@ -24,7 +24,7 @@ internal sealed partial class TextRedactor
             .Services.SelectMany(static service => service.Routes, static (service, route) => (service.Id, route.Host))
             .ToLookup(route => view.Owns(store.GetService(route.Id)), static route => route.Host.TrimStart('*', '.'));
         IEnumerable<string> volumes = store
-            .Nodes.SelectMany(static node => node.Description.Volumes)
+            .Nodes.SelectMany(static node => node.Description.Inventory.Names)
             .Concat(store.VolumeClaims.Select(static claim => claim.Key.Volume))
             .Distinct(StringComparer.Ordinal);
         _hidden =

@@ -45,10 +45,9 @@ internal sealed class VolumeLabelCheck(Func<NodeRecord, CancellationToken, Task<
         {
             NodeDescription told = node.Description;
             string? held = told
-                .Volumes.Concat(told.SharedVolumes)
-                .Select(PatternFor)
+                .Inventory.Names.Select(PatternFor)
                 .FirstOrDefault(static pattern => pattern is not null);
-            bool mayHaveMore = Math.Max(told.Volumes.Count, told.SharedVolumes.Count) >= NodeDescription.MaxVolumes;
+            bool mayHaveMore = told.MayHaveUnlisted("~");
             if (held is null && !mayHaveMore)
             {
                 continue;

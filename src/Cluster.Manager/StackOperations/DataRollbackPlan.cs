@@ -63,7 +63,7 @@ internal static class DataRollbackPlan
             yield return $"not rolled back: {volume} is not in the snapshot";
         }
 
-        foreach (SkippedMount mount in volumes.Skipped)
+        foreach (string mount in volumes.Skipped)
         {
             yield return $"not rolled back: {mount}";
         }

@@ -16,7 +16,7 @@ internal sealed class RollbackVolumes
         _snapshot = target.Name;
         All = [.. target.Volumes.Select(saved => Locate(found, saved))];
         Unchanged = [.. found.Volumes.Where(static volume => !volume.IsReadOnly).Except(All)];
-        Skipped = [.. found.Skipped.Where(static one => !one.Mount.ReadOnly)];
+        Skipped = found.Skipped;
     }
 
     public IReadOnlyList<StackVolume> All { get; }
@@ -24,7 +24,7 @@ internal sealed class RollbackVolumes
     /// <summary>The other volumes that the stack writes to.</summary>
     public IReadOnlyList<StackVolume> Unchanged { get; }
 
-    public IReadOnlyList<SkippedMount> Skipped { get; }
+    public IReadOnlyList<string> Skipped { get; }
 
     /// <summary>Refuses the rollback unless each volume has the snapshot. A failover takes none along, and a move may have left one.</summary>
     public void RequireSnapshots()

@@ -43,7 +43,7 @@ internal sealed record SnapshotPlan(
             );
         }
 
-        SkippedMount[] skipped = [.. found.Skipped.Where(static one => !one.Mount.ReadOnly)];
+        string[] skipped = [.. found.Skipped];
         if (volumes.Length == 0 && skipped.Length > 0 && revision > 0)
         {
             throw Replies.Unmet($"--snapshot would save nothing, because it covers only local volumes: {skipped[0]}");

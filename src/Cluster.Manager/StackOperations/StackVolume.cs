@@ -34,12 +34,3 @@ internal sealed record StackVolume(
 
     public override string ToString() => $"volume {Name} on {Node.NodeName}";
 }
-
-/// <summary>A mount whose files no snapshot of a local volume contains.</summary>
-/// <param name="Service">The name of the service.</param>
-/// <param name="Mount">The mount.</param>
-/// <param name="Kind">What it is instead, such as "a bind mount".</param>
-internal sealed record SkippedMount(string Service, Model.Specs.Mount Mount, string Kind)
-{
-    public override string ToString() => $"{Mount.Target} of service {Service} is {Kind}";
-}

@@ -1,10 +1,9 @@
+using Cluster.Api.Codec;
+using Cluster.Control.Volumes;
 using Cluster.Manager.Api;
 using Cluster.Model.Objects;
-using Cluster.Model.Specs;
-using Cluster.Model.States;
+using Cluster.Model.Volumes;
 using Cluster.Store;
-using ServiceVolumeNames = Cluster.Model.Volumes.ServiceVolumeNames;
-using VolumeClaim = Cluster.Api.V1.VolumeClaim;
 
 namespace Cluster.Manager.StackOperations;
 
@@ -14,59 +13,53 @@ namespace Cluster.Manager.StackOperations;
 /// </summary>
 internal sealed class StackVolumes
 {
-    private readonly ServiceRecord[] _members;
-    private readonly ServiceVolumeNames _mounted;
-    private readonly ServiceVolumeNames _written;
-    private readonly ServiceVolumeNames _mountedByOthers;
-    private readonly HashSet<string> _shares;
+    private readonly List<StackVolume> _volumes = [];
+    private readonly List<string> _obstacles = [];
 
-    /// <param name="stack">The name of the stack.</param>
-    /// <param name="services">All services of the cluster.</param>
-    /// <param name="nodes">What the nodes have.</param>
-    /// <param name="claims">The claims of the stack's services.</param>
-    /// <param name="shares">The volumes that were created as network shares, which mounts do not show.</param>
+    /// <param name="data">The inventory of the stack's services.</param>
+    /// <param name="others">The services outside the stack.</param>
+    /// <param name="nodes">What the nodes have said just now.</param>
+    /// <param name="claims">The claims of the stack's services, with their problems.</param>
     public StackVolumes(
-        string stack,
-        IReadOnlyList<ServiceRecord> services,
+        DataInventory data,
+        IEnumerable<ServiceRecord> others,
         IReadOnlyList<V1.NodeVolumes> nodes,
-        IReadOnlyList<VolumeClaim> claims,
-        IEnumerable<string> shares
+        IEnumerable<V1.VolumeClaim> claims
     )
     {
-        _members = [.. services.Where(service => IsMember(stack, service))];
-        _mounted = new ServiceVolumeNames(_members, static mount => mount.Storage is null);
-        _written = new ServiceVolumeNames(_members, static mount => !mount.ReadOnly);
-        _mountedByOthers = new ServiceVolumeNames(
-            services.Where(service => !IsMember(stack, service) && service.Spec.Container.OneOff is null),
-            static mount => mount.Subpath != Model.Volumes.VolumeSnapshotNames.Subpath
+        ServiceVolumeNames mountedByOthers = new(
+            others.Where(static service => service.Spec.Container.OneOff is null),
+            static mount => mount.Subpath != VolumeSnapshotNames.Subpath
         );
-        _shares =
-        [
-            .. shares,
-            .. nodes
-                .SelectMany(static node => node.Volumes)
-                .Where(static one => one.Storage is not null)
-                .Select(static one => one.Name),
-        ];
+        ILookup<(string, string), string> problems = claims
+            .Where(static claim => claim.Problem.Length > 0)
+            .ToLookup(static claim => (claim.NodeId, claim.Volume), static claim => claim.Problem);
         Nodes = nodes;
-        Volumes =
+        foreach (DataPlace place in data.Places.Where(static place => place.Kind == PlaceKind.Volume))
+        {
+            Add(place, mountedByOthers, problems[(place.NodeId.ToString(), place.Name)].FirstOrDefault());
+        }
+
+        Skipped =
         [
-            .. nodes.SelectMany(node => FindOn(node, claims)).OrderBy(static one => one.Name, StringComparer.Ordinal),
+            .. data
+                .Places.Where(static place => place.Kind != PlaceKind.Volume)
+                .SelectMany(static place => place.Users.Where(static user => !user.IsReadOnly).Select(place.Describe))
+                .Distinct(),
         ];
-        Skipped = [.. _members.SelectMany(FindSkipped).Distinct()];
-        Obstacles = [.. FindObstacles(claims).Distinct()];
     }
 
     /// <summary>All nodes, with their volumes and snapshots at the time of the query.</summary>
     public IReadOnlyList<V1.NodeVolumes> Nodes { get; }
 
     /// <summary>Sorted by name and node.</summary>
-    public IReadOnlyList<StackVolume> Volumes { get; }
+    public IReadOnlyList<StackVolume> Volumes => _volumes;
 
-    public IReadOnlyList<SkippedMount> Skipped { get; }
+    /// <summary>A sentence for each place with data that no snapshot of a local volume contains.</summary>
+    public IReadOnlyList<string> Skipped { get; }
 
     /// <summary>A sentence for each volume whose data is unavailable now.</summary>
-    public IReadOnlyList<string> Obstacles { get; }
+    public IReadOnlyList<string> Obstacles => _obstacles;
 
     /// <param name="planned">Services that are about to be deployed to the stack. Their existing volumes count too.</param>
     public static StackVolumes Of(
@@ -76,20 +69,16 @@ internal sealed class StackVolumes
         params IEnumerable<ServiceRecord> planned
     )
     {
-        ServiceRecord[] services = [.. view.Services, .. planned];
-        IEnumerable<VolumeClaim> claims = services
-            .Where(service => IsMember(stack, service))
+        ILookup<bool, ServiceRecord> byMembership = view
+            .Services.Concat(planned)
+            .ToLookup(service => !service.Removing && service.Spec.Labels.Get(StackRecord.Label) == stack);
+        IEnumerable<V1.VolumeClaim> claims = byMembership[true]
             .Select(static service => service.Spec.Name)
             .Distinct()
             .SelectMany(view.VolumeClaimsOfService)
-            .Select(claim => Api.ControlService.Describe(view, claim));
-        return new(
-            stack,
-            services,
-            nodes,
-            [.. claims],
-            view.Nodes.SelectMany(static node => node.Description.SharedVolumes)
-        );
+            .Select(claim => ControlService.Describe(view, claim));
+        DataInventory data = view.DataOf(InventoryCodec.Refresh(view.Nodes, nodes), [.. byMembership[true]]);
+        return new(data, byMembership[false], nodes, claims);
     }
 
     /// <summary>Refuses the request if there are <see cref="Obstacles"/>.</summary>
@@ -97,100 +86,42 @@ internal sealed class StackVolumes
     {
         if (Obstacles.Count > 0)
         {
-            throw Replies.Unmet(string.Join("; ", Obstacles));
+            throw Replies.Unmet(string.Join("; ", Obstacles.Distinct()));
         }
     }
 
-    private static bool IsMember(string stack, ServiceRecord service) =>
-        !service.Removing && service.Spec.Labels.Get(StackRecord.Label) == stack;
-
-    private static string[] ServicesOf(ServiceVolumeNames names, string volume) =>
-        names.ServicesOf(volume).Split(',', StringSplitOptions.RemoveEmptyEntries);
-
-    private IEnumerable<StackVolume> FindOn(V1.NodeVolumes node, IReadOnlyList<VolumeClaim> claims)
+    private void Add(DataPlace place, ServiceVolumeNames mountedByOthers, string? problem)
     {
-        foreach (string name in node.Volumes.Select(static volume => volume.Name).Except(_shares))
+        string nodeId = place.NodeId.ToString();
+        V1.NodeVolumes? node = Nodes.FirstOrDefault(one => one.NodeId == nodeId);
+        if (node is null || node.Volumes.All(volume => volume.Name != place.Name))
         {
-            string[] services = ServicesOf(_mounted, name);
-            if (services.Length > 0 && IsLive(node, name, services, claims))
-            {
-                yield return new StackVolume(name, node, services, ServicesOf(_mountedByOthers, name))
-                {
-                    IsReadOnly = _written.ServicesOf(name).Length == 0,
-                };
-            }
-        }
-    }
-
-    /// <summary>Beside a claimed volume, another of its name is a leftover, unless each node has its own.</summary>
-    private bool IsLive(V1.NodeVolumes node, string volume, string[] services, IReadOnlyList<VolumeClaim> claims)
-    {
-        if (_members.Any(member => member.Spec.Mode.IsGlobal() && services.Contains(member.Spec.Name)))
-        {
-            return true;
+            _obstacles.Add(
+                problem
+                    ?? $"the data of volume {place.Name} is missing: 'cluster explain {place.Services[0]}' says what to do"
+            );
+            return;
         }
 
-        string[] claimed =
+        string[] otherServices =
         [
-            .. claims.Where(claim => claim.Volume == volume && IsInUse(claim)).Select(static claim => claim.NodeId),
+            .. mountedByOthers
+                .UsersOf(place.Name)
+                .Select(static user => user.Service)
+                .Distinct()
+                .Order(StringComparer.Ordinal),
         ];
-        return claimed.Length == 0 || claimed.Contains(node.NodeId);
-    }
-
-    /// <summary>Claims outlive their service and its mounts.</summary>
-    private bool IsInUse(VolumeClaim claim) =>
-        claim.NodeId.Length > 0 && ServicesOf(_mounted, claim.Volume).Contains(claim.Service);
-
-    /// <summary>A stopped service needs its data, but a slot that was scaled away does not.</summary>
-    private bool IsNeeded(VolumeClaim claim) =>
-        _members.Any(member => member.Spec.Name == claim.Service && claim.Slot <= Math.Max(1, member.Spec.Replicas));
-
-    private IEnumerable<string> FindObstacles(IReadOnlyList<VolumeClaim> claims)
-    {
-        foreach (StackVolume volume in Volumes.Where(static volume => volume.Node.Error.Length > 0))
+        _volumes.Add(
+            new StackVolume(place.Name, node, place.Services, otherServices) { IsReadOnly = place.IsReadOnly }
+        );
+        if (node.Error.Length > 0)
         {
-            yield return $"volume {volume.Name} is on node {volume.Node.NodeName}, but {volume.Node.Error}";
+            _obstacles.Add($"volume {place.Name} is on node {node.NodeName}, but {node.Error}");
         }
 
-        foreach (
-            VolumeClaim claim in claims.Where(IsInUse).Where(IsNeeded).Where(claim => !_shares.Contains(claim.Volume))
-        )
+        if (problem is not null)
         {
-            if (claim.Problem.Length > 0)
-            {
-                yield return claim.Problem;
-            }
-            else if (!Volumes.Any(volume => volume.Name == claim.Volume && volume.Node.NodeId == claim.NodeId))
-            {
-                yield return $"the data of volume {claim.Volume} is missing: 'cluster explain {claim.Service}' says what to do";
-            }
+            _obstacles.Add(problem);
         }
     }
-
-    private IEnumerable<SkippedMount> FindSkipped(ServiceRecord service)
-    {
-        foreach (Mount mount in service.Spec.Container.Mounts)
-        {
-            if (KindOfSkipped(mount) is { } kind)
-            {
-                yield return new SkippedMount(service.Spec.Name, mount, kind);
-            }
-        }
-    }
-
-    private string? KindOfSkipped(Mount mount) =>
-        mount switch
-        {
-            { Type: MountType.Bind } => "a bind mount",
-            { Type: MountType.Cluster } => "a volume of a CSI driver",
-            { Type: not MountType.Volume } => null,
-            { Source.Length: 0 } => "an anonymous volume",
-            _ when mount.Storage is not null || _shares.Contains(mount.Source) => "a network share or a device",
-            _ when IsOfOneTask(mount.Source) => "a volume of a single task",
-            _ => null,
-        };
-
-    private static bool IsOfOneTask(string source) =>
-        source.Contains(".Task.ID", StringComparison.Ordinal)
-        || source.Contains(".Task.Name", StringComparison.Ordinal);
 }

@@ -58,7 +58,7 @@ internal static class VolumeAccess
             answer.Volumes.Remove(left);
         answer.Claimed.Clear();
         answer.Claimed.Add(view.VolumeClaimsOfNode(node).Select(static claim => claim.Key.Volume)
-            .Where(name => wanted.Length == 0 || name == wanted).Distinct());
+            .Where(name => wanted.Length == 0 ? !Model.Volumes.HostPaths.IsPath(name) : name == wanted).Distinct());
         answer.Managed.Clear();
         answer.Managed.Add(
             view.VolumesOfNode(node).Where(one => !one.IsDeleted && (wanted.Length == 0 || one.Name == wanted))
@@ -74,7 +74,7 @@ internal static class VolumeAccess
         .Select(id => TaskId.TryParse(id, out TaskId task) && view.GetTask(task) is { } found && found.NodeId == node
             ? view.GetService(found.ServiceId)?.Spec.Name
             : null)
-        .Concat(view.VolumeClaimsOfNode(node).Where(claim => claim.Key.Volume == volume.Name)
+        .Concat(view.VolumeClaimsOf(node, volume.Name)
             .Select(claim => Cluster.Control.Api.Lookup.Service(view, claim.Key.Service) is { IsOk: true }
                 ? claim.Key.Service
                 : null))

@@ -165,7 +165,7 @@ internal sealed partial class VolumeDataService(
         }
 
         IEnumerable<string> names =
-            node.Description.Volumes.Where(name => request.Volume.Length == 0 || name == request.Volume);
+            node.Description.Inventory.Names.Where(name => request.Volume.Length == 0 || name == request.Volume);
         return new NodeVolumes { Error = error, Volumes = { names.Select(static name => new Volume { Name = name }) } };
 
         Task Take(ByteString part, CancellationToken token) => received.Length + part.Length > MaxBytes

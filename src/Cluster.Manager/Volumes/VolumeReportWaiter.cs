@@ -65,7 +65,7 @@ internal sealed class VolumeReportWaiter(
     }
 
     private static IEnumerable<NodeId> NodesWith(StoreSnapshot view, string volume) =>
-        view.Nodes.Where(node => node.Description.Volumes.Contains(volume)).Select(static node => node.Id);
+        view.Nodes.Where(node => node.Description.Inventory.Has(volume)).Select(static node => node.Id);
 
     private static bool Agrees(StoreSnapshot view, NodeId node, string volume, bool exists)
     {
@@ -74,13 +74,13 @@ internal sealed class VolumeReportWaiter(
             return true;
         }
 
-        if (reported.Volumes.Contains(volume))
+        if (reported.Inventory.Has(volume))
         {
             return exists;
         }
 
         // No report will name a volume beyond the end of a truncated list.
-        return !exists || !reported.TellsAllVolumesUpTo(volume);
+        return !exists || reported.MayHaveUnlisted(volume);
     }
 
     /// <summary>Nodes report the volumes that they have, except anonymous ones. Null if the node does not respond.</summary>

@@ -34,11 +34,9 @@ public sealed class CloneNames(StackRecord stack)
         IsOwn(name) && labels.GetValueOrDefault(OwnerLabel) == stack.Id.ToString();
 
     /// <summary>Decides by the node's last report, which may be truncated.</summary>
-    public bool MayHaveVolumesOn(NodeRecord node)
-    {
-        ValueList<string> reported = node.Description.Volumes;
-        return !node.Status.HasLeft && (reported.Any(IsOwn) || reported.Count >= NodeDescription.MaxVolumes);
-    }
+    public bool MayHaveVolumesOn(NodeRecord node) =>
+        !node.Status.HasLeft
+        && (node.Description.Inventory.HasAnyWithPrefix(_prefix) || node.Description.MayHaveUnlisted(_prefix + '~'));
 
     public bool IsOfSource(string name) => name.StartsWith(_sourcePrefix, StringComparison.Ordinal);
 

@@ -36,9 +36,6 @@ public sealed record NodeRecord
 /// <summary>The properties that a node reports about itself.</summary>
 public sealed record NodeDescription
 {
-    /// <summary>The most volumes that a node reports, because managers store the names for every node.</summary>
-    public const int MaxVolumes = 100;
-
     /// <summary>Informational only: <see cref="NodeSpec.Name"/> identifies the node.</summary>
     public string Hostname { get; init; } = "";
 
@@ -65,14 +62,7 @@ public sealed record NodeDescription
     /// </summary>
     public ValueList<string> Images { get; init; } = [];
 
-    /// <summary>The names of the node's volumes, sorted, and limited to the first <see cref="MaxVolumes"/>.</summary>
-    public ValueList<string> Volumes { get; init; } = [];
-
-    /// <summary>
-    /// The volumes that are backed by storage elsewhere (<see cref="VolumeStorage"/>) rather than a local directory.
-    /// The same limit applies.
-    /// </summary>
-    public ValueList<string> SharedVolumes { get; init; } = [];
+    public Volumes.NodeInventory Inventory { get; init; } = Volumes.NodeInventory.Empty;
 
     /// <summary>
     /// Whether the agent can copy volumes to and from other nodes. Stored from <see cref="FeatureLevels.Second"/> on.
@@ -94,11 +84,9 @@ public sealed record NodeDescription
     /// <summary>The highest level that the agent knows. Stored from <see cref="FeatureLevels.Fourth"/> on; 0 for older agents.</summary>
     public int FeatureLevel { get; init; }
 
-    public const int MaxHeldVolumes = 500;
-
     /// <summary>
     /// Whether the agent keeps identities with its volumes, and checks them before it mounts one. Stored from
-    /// <see cref="FeatureLevels.Third"/> on, like the next two.
+    /// <see cref="FeatureLevels.Third"/> on.
     /// </summary>
     public bool IdentifiesVolumes { get; init; }
 
@@ -107,14 +95,16 @@ public sealed record NodeDescription
     /// </summary>
     public bool RunsThirdLevelTasks => IdentifiesVolumes;
 
-    /// <summary>The node's local volumes, replicas and recent removals, sorted by name and id.</summary>
-    public ValueList<Model.Volumes.HeldVolume> HeldVolumes { get; init; } = [];
+    /// <summary>Whether the node may have this volume although its inventory does not list it, as older versions truncate theirs.</summary>
+    public bool MayHaveUnlisted(string volume)
+    {
+        const int limit = Volumes.ReleasedVolumeLists.MaxNames;
+        if (IdentifiesVolumes) return Inventory is { IsIncomplete: true, Volumes.Count: >= limit };
+        return Inventory.Volumes.Count >= limit && string.CompareOrdinal(volume, Inventory.Volumes[^1].Name) > 0;
+    }
 
-    /// <summary>Whether the node has more than <see cref="MaxHeldVolumes"/>, so that an absent entry proves nothing.</summary>
-    public bool HasMoreVolumes { get; init; }
-
-    /// <summary>Whether <see cref="Volumes"/> would list this volume if the node had it.</summary>
-    public bool TellsAllVolumesUpTo(string volume) => Volumes.Count < MaxVolumes || string.CompareOrdinal(volume, Volumes[^1]) < 0;
+    /// <summary>Whether the node certainly has no volume of this name.</summary>
+    public bool Lacks(string volume) => !Inventory.Has(volume) && !MayHaveUnlisted(volume);
 
     /// <summary>The TCP ports on which the node's processes listen, sorted.</summary>
     public ValueList<int> TcpPorts { get; init; } = [];

@@ -10,7 +10,7 @@ namespace Cluster.Model.Parsing;
 public static class MountSyntax
 {
     private const string Known =
-        "type, source (src), target (dst, destination), readonly (ro), bind-propagation, bind-create-src, volume-nocopy, volume-opt, "
+        "type, source (src), target (dst, destination), readonly (ro), data, bind-propagation, bind-create-src, volume-nocopy, volume-opt, "
             + "volume-label, volume-subpath, volume-driver, image-subpath, tmpfs-size, tmpfs-mode, tmpfs-opt";
 
     /// <summary>Docker's options that are rejected, with the reason for each.</summary>
@@ -75,6 +75,9 @@ public static class MountSyntax
             case "readonly" or "ro":
                 Result<bool> readOnly = KeyValueFields.Boolean(key, value);
                 return readOnly.Error is { } badReadOnly ? badReadOnly : mount with { ReadOnly = readOnly.Value };
+            case "data":
+                Result<DataUse> use = MountData.Parse(value ?? "");
+                return use.Error is { } badUse ? badUse with { Message = $"data: {badUse.Message}" } : mount with { Data = use.Value };
             case "bind-create-src":
                 Result<bool> creates = KeyValueFields.Boolean(key, value);
                 return creates.Error is { } badCreates ? badCreates : mount with { CreatesSource = creates.Value };

@@ -25,6 +25,7 @@ public static class ProblemKinds
     public const string JobOverdue = "job-overdue";
     public const string BackupFailed = "backup-failed";
     public const string BackupOverdue = "backup-overdue";
+    public const string BackupIncomplete = "backup-incomplete";
     public const string DrillFailed = "drill-failed";
     public const string ReplicaStale = "replica-stale";
     public const string DataMissing = "data-missing";
@@ -52,6 +53,7 @@ public static class ProblemKinds
         JobOverdue,
         BackupFailed,
         BackupOverdue,
+        BackupIncomplete,
         DrillFailed,
         ReplicaStale,
         DataMissing,

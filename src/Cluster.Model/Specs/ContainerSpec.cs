@@ -103,6 +103,8 @@ public sealed record ContainerSpec
     public IEnumerable<AddedField> AddedFields()
     {
         if (OneOff is not null) yield return new("OneOffOf", JsonValue.Create(OneOff.Service), FeatureLevels.Third);
+        if (Volumes.MountData.Format(Mounts) is { Length: > 0 } uses)
+            yield return new(Volumes.MountData.FieldName, JsonValue.Create(uses), FeatureLevels.Fourth);
     }
 
     /// <summary>Returns all images that the container needs: its own first, then those it mounts.</summary>

@@ -15,6 +15,9 @@ public sealed record Mount
 
     public bool ReadOnly { get; init; }
 
+    /// <summary>Stored from <see cref="FeatureLevels.Fourth"/> on.</summary>
+    public Volumes.DataUse Data { get; init; }
+
     /// <summary>Bind only: <c>rprivate</c> (default), <c>private</c>, <c>rshared</c>, <c>shared</c>, <c>rslave</c>, <c>slave</c>.</summary>
     public string? Propagation { get; init; }
 

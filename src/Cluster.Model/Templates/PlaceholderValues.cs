@@ -40,10 +40,14 @@ public sealed record PlaceholderValues(
     }
 
     /// <summary>Fills in a host name. The result is empty when the template fails or gives no host name.</summary>
-    public string ExpandHostname(string template)
+    public string ExpandHostname(string template) => Expand(template) is { } name && TextRules.IsHostname(name) ? name : "";
+
+    /// <summary>Returns null when the template fails.</summary>
+    public string? Expand(string template)
     {
+        if (!template.Contains(TextRules.Placeholder, StringComparison.Ordinal)) return template;
         Result<GoTemplate> parsed = GoTemplate.Parse(template);
-        Result<string> name = parsed.Error ?? parsed.Value.Render(ToData() with { MaxWork = MaxHostnameWork });
-        return name.IsOk && TextRules.IsHostname(name.Value) ? name.Value : "";
+        Result<string> text = parsed.Error ?? parsed.Value.Render(ToData() with { MaxWork = MaxHostnameWork });
+        return text.IsOk ? text.Value : null;
     }
 }

@@ -26,6 +26,7 @@ public static class ServiceSpecValidator
         ?? PortSpecValidator.Validate(spec.Ports, spec.Network)
         ?? EndpointValidator.Validate(spec)
         ?? RouteValidator.Validate(spec)
+        ?? MountDataValidator.Validate(spec)
         ?? UpdatePolicyValidator.Validate(spec)
         ?? LogDriverValidator.Validate(spec.LogDriver)
         ?? Size(spec);

@@ -28,6 +28,7 @@ public static class StandaloneSpecValidator
         Name(spec.Name)
         ?? Missing(spec)
         ?? Csi.CsiVolumeSpecValidator.RefuseOutsideServices(spec.Container)
+        ?? (spec.Container.Mounts.Any(static mount => mount.Data != default) ? ClusterError.Invalid("mount option data is only for services") : null)
         ?? (spec.Container.NeedsFourthLevel() ? ClusterError.Invalid("readiness, HTTP and TCP checks are only for services") : null)
             ?? ServiceSpecValidator.Validate(new ServiceSpec
         {

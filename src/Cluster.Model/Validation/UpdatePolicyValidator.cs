@@ -56,7 +56,7 @@ internal static class UpdatePolicyValidator
         if (spec.Ports.FirstOrDefault(static port => port.Mode == PublishMode.Host) is { } direct)
             return $"clients reach port {direct.TargetPort} directly in mode host; publish it in mode ingress";
         Mount? written = spec.Container.Mounts.FirstOrDefault(static mount =>
-            mount is { Type: MountType.Volume, Source.Length: > 0, ReadOnly: false }
+            mount is { Type: MountType.Volume, Source.Length: > 0, ReadOnly: false, Data: not (DataUse.Shared or DataUse.Scratch) }
             && !VolumeStorage.IsRemote(mount.Storage?.FileSystem ?? ""));
         return written is null ? null
             : $"an old and a new task would both write to volume {written.Source}; mount it read-only, or use rolling";

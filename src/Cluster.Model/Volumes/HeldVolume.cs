@@ -1,7 +1,7 @@
 namespace Cluster.Model.Volumes;
 
 /// <summary>Data that a node reports. A node has at most one entry for each name and id.</summary>
-/// <param name="Identity">For a replica, that of its newest consistent snapshot.</param>
+/// <param name="Identity">For a replica, that of its newest consistent snapshot. None if the node does not know it.</param>
 public sealed record HeldVolume(string Name, VolumeIdentity Identity, HeldVolumeKind Kind = HeldVolumeKind.Live)
 {
     /// <summary>
@@ -15,6 +15,9 @@ public sealed record HeldVolume(string Name, VolumeIdentity Identity, HeldVolume
     /// went on writing in the same generation.
     /// </summary>
     public bool IsUnused { get; init; }
+
+    /// <summary>Whether a task that mounts this name gets it, and not a new volume.</summary>
+    public bool IsMountable => Kind is HeldVolumeKind.Live or HeldVolumeKind.Share;
 }
 
 /// <summary>The numbers are stored and sent.</summary>
@@ -28,4 +31,7 @@ public enum HeldVolumeKind
 
     /// <summary>A user has removed the volume from the node. Data that is merely gone has no entry.</summary>
     Removed = 2,
+
+    /// <summary>A volume whose files are elsewhere (<see cref="VolumeStorage"/>). It has no identity.</summary>
+    Share = 3,
 }

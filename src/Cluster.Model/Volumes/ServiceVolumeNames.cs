@@ -26,20 +26,23 @@ public sealed class ServiceVolumeNames
     private static readonly NodeId AnyNode = new(UInt128.MaxValue);
     private static readonly TaskId NoTask = new(UInt128.One);
 
-    private readonly List<ServicePattern> _patterns = [];
+    private readonly ILookup<string, PlaceUser> _literal;
+    private readonly UserPattern[] _patterns;
 
     /// <param name="counts">Selects the mounts. Null selects all.</param>
     public ServiceVolumeNames(IEnumerable<ServiceRecord> services, Func<Mount, bool>? counts = null)
     {
-        foreach (ServiceRecord service in services.Where(static service => !service.Removing))
-        {
-            IEnumerable<string> patterns = service
-                .Spec.Container.Mounts.Where(static mount => mount is { Type: MountType.Volume, Source.Length: > 0 })
-                .Where(mount => counts?.Invoke(mount) != false)
-                .SelectMany(mount => PatternsOf(mount.Source, service.Spec, service.Id))
-                .Distinct(StringComparer.Ordinal);
-            _patterns.AddRange(patterns.Select(pattern => new ServicePattern(service.Spec.Name, pattern)));
-        }
+        UserPattern[] all =
+        [
+            .. from service in services
+            where !service.Removing
+            from mount in service.Spec.Container.Mounts
+            where mount is { Type: MountType.Volume, Source.Length: > 0 } && counts?.Invoke(mount) != false
+            from pattern in PatternsOf(mount.Source, service.Spec, service.Id).Distinct(StringComparer.Ordinal)
+            select new UserPattern(new PlaceUser(service.Spec.Name, mount.Target, mount.ReadOnly), pattern),
+        ];
+        _patterns = Array.FindAll(all, static one => !one.IsLiteral);
+        _literal = all.Where(static one => one.IsLiteral).ToLookup(static one => one.Pattern, static one => one.User);
     }
 
     /// <summary>Whether a mount's source names the volume, for a service that has no id yet.</summary>
@@ -48,14 +51,15 @@ public sealed class ServiceVolumeNames
 
     /// <summary>Returns the names of the services that name the volume, sorted and joined by commas.</summary>
     public string ServicesOf(string volume) =>
-        string.Join(
-            ',',
-            _patterns
-                .Where(candidate => Matches(candidate.Pattern, volume))
-                .Select(static candidate => candidate.Service)
-                .Distinct(StringComparer.Ordinal)
-                .Order(StringComparer.Ordinal)
-        );
+        string.Join(',', UsersOf(volume).Select(static user => user.Service).Distinct().Order(StringComparer.Ordinal));
+
+    /// <summary>Returns the mounts that name the volume.</summary>
+    public ValueList<PlaceUser> UsersOf(string volume) =>
+        _patterns
+            .Where(candidate => Matches(candidate.Pattern, volume))
+            .Select(static candidate => candidate.User)
+            .Union(_literal[volume])
+            .ToValueList();
 
     private static IEnumerable<string> PatternsOf(string source, ServiceSpec spec, ServiceId id)
     {
@@ -122,5 +126,10 @@ public sealed class ServiceVolumeNames
         }
     }
 
-    private readonly record struct ServicePattern(string Service, string Pattern);
+    private readonly record struct UserPattern(PlaceUser User, string Pattern)
+    {
+        public bool IsLiteral =>
+            !Pattern.Contains(Wildcard, StringComparison.Ordinal)
+            && !Pattern.Contains(AnySlotText, StringComparison.Ordinal);
+    }
 }

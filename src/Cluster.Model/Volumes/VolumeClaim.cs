@@ -33,9 +33,11 @@ public sealed record VolumeClaim(VolumeClaimKey Key, NodeId NodeId, ClusterTime 
 }
 
 /// <param name="Service">The service's name.</param>
-/// <param name="Volume">The volume's name on the node.</param>
+/// <param name="Volume">The volume's name on the node. From <see cref="FeatureLevels.Fourth"/> on also the source of a bind mount.</param>
 public readonly record struct VolumeClaimKey(string Service, int Slot, string Volume) : IComparable<VolumeClaimKey>
 {
+    public bool IsPath => HostPaths.IsPath(Volume);
+
     public int CompareTo(VolumeClaimKey other)
     {
         int order = string.CompareOrdinal(Service, other.Service);

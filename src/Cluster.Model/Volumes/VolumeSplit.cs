@@ -1,5 +1,3 @@
-using Cluster.Model.Validation;
-
 namespace Cluster.Model.Volumes;
 
 /// <summary>
@@ -37,25 +35,16 @@ public static class VolumeSplit
         string replicas = spec.Scaling is { } scaling ? $"up to {scaling.Max}" : $"{spec.Replicas}";
         return $"service {spec.Name} has {replicas} replicas and writes to the local volume {volume}, so its data will "
             + "split: a task on another node gets a separate, empty volume, and tasks on one node write to the same "
-            + $"files. Keep one replica ('cluster volume update --copies 2 {volume}' adds failover), share the data "
+            + $"files. Keep one replica ('cluster volume update --copies 2 {volume}' adds failover), run all replicas on "
+            + "its node (x-cluster-data: shared, or data=shared in --mount), share the data "
             + $"through a network share or a CSI volume, or give each task its own volume: {volume}-"
             + "{{.Task.Slot}}";
     }
 
-    private static bool MaySplit(Mount mount)
-    {
-        bool isNamedLocalVolume = mount is { Type: MountType.Volume, Source.Length: > 0, Storage: null };
-        return isNamedLocalVolume && !mount.ReadOnly && !IsSeparateOnPurpose(mount.Source);
-    }
-
-    /// <summary>A name with the task's slot or id, or with its node, asks for separate volumes.</summary>
-    private static bool IsSeparateOnPurpose(string name)
-    {
-        if (!name.Contains(TextRules.Placeholder, StringComparison.Ordinal))
-        {
-            return false;
-        }
-
-        return name.Contains(".Task", StringComparison.Ordinal) || name.Contains(".Node", StringComparison.Ordinal);
-    }
+    /// <summary>The data key, or a name with the task or its node, says what the user wants.</summary>
+    private static bool MaySplit(Mount mount) =>
+        mount is { ReadOnly: false, Data: DataUse.Unspecified }
+        && mount.IsNamedVolume()
+        && !mount.IsOfEachTask()
+        && !mount.IsOfEachNode();
 }

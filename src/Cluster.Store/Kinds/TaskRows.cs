@@ -68,7 +68,11 @@ internal static class VolumeClaimRows
     public static readonly KeyIndex<PairKey<NodeId, VolumeClaimKey>, VolumeClaim> ByNode = new(
         static row => row.NodeId.IsNone ? null : new(row.NodeId, row.Key));
 
-    public static readonly RowKind<VolumeClaimKey, VolumeClaim> Kind = new(Table.VolumeClaims, static row => row.Key) { Indexes = [ByNode] };
+    public static readonly KeyIndex<PairKey<NameKey, PairKey<NodeId, VolumeClaimKey>>, VolumeClaim> ByVolume = new(
+        static row => row.NodeId.IsNone ? null : new(new(row.Key.Volume), new(row.NodeId, row.Key)));
+
+    public static readonly RowKind<VolumeClaimKey, VolumeClaim> Kind =
+        new(Table.VolumeClaims, static row => row.Key) { Indexes = [ByNode, ByVolume] };
 }
 
 /// <summary>The table of local volumes that have copies or are moving.</summary>

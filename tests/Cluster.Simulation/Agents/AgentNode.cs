@@ -287,7 +287,7 @@ internal sealed class AgentNode
     {
         // An agent without identities could not say that its volumes are copies of others.
         if (!Description.IdentifiesVolumes || _random.OneIn(4)) ReplaceDisk(new());
-        Description = Description with { Volumes = Contents.Volumes.Keys.ToValueList(), HeldVolumes = [] };
+        Description = Description with { Inventory = Model.Volumes.NodeInventory.OfNames(Contents.Volumes.Keys) };
         if (Contents.Volumes.Count > 0) _world.Counts.Add($"data: rejoins with its volumes under {(_nameOf == _lives ? "a new" : "its")} name");
     }
 

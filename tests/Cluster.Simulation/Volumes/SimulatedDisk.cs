@@ -334,7 +334,7 @@ internal sealed class SimulatedDisk
 
     private Model.Objects.NodeDescription AddTo(Model.Objects.NodeDescription description)
     {
-        description = description with { Volumes = Volumes.Keys.ToValueList() };
+        description = description with { Inventory = NodeInventory.OfNames(Volumes.Keys) };
         VolumeHoldings holdings = new(
             [.. Volumes.Select(static one => new HeldVolume(one.Key, one.Value.Identity) { IsUnused = one.Value.NextGeneration != 0 })],
             [.. Contents.NamesWithSnapshots.SelectMany(ListSnapshots)],

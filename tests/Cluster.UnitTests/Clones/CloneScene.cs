@@ -89,8 +89,7 @@ internal sealed class CloneScene
                 Description = record.Description with
                 {
                     IdentifiesVolumes = true,
-                    Volumes = [.. record.Description.Volumes, name],
-                    HeldVolumes = [.. record.Description.HeldVolumes, new HeldVolume(name, new(++_volumes, 1))],
+                    Inventory = record.Description.Inventory.With(new HeldVolume(name, new(++_volumes, 1))),
                 },
             }
         );

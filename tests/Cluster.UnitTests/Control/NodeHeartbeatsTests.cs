@@ -5,6 +5,7 @@ using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 using Cluster.Model.Time;
+using Cluster.Model.Volumes;
 using Cluster.Store;
 using Cluster.Testing.Control;
 using Xunit;
@@ -163,7 +164,8 @@ public sealed class NodeHeartbeatsTests
         NodeId node = scene.AddNode();
         NodeDescription[] descriptions =
         [
-            new() { EngineVersion = "0.1\u001b[2J" }, new() { EngineLabels = Labels.From([new("a", "\u009b2J")]) }, new() { Volumes = ["a\rb"] },
+            new() { EngineVersion = "0.1\u001b[2J" }, new() { EngineLabels = Labels.From([new("a", "\u009b2J")]) },
+            new() { Inventory = NodeInventory.OfNames("a\rb") },
             new() { Generic = [new GenericResource("gpu", 1, ["\b"])] },
         ];
         foreach (NodeDescription description in descriptions)

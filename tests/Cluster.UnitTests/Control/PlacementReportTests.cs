@@ -3,6 +3,7 @@ using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
+using Cluster.Model.Volumes;
 using Cluster.Testing.Control;
 using Xunit;
 using Placement = Cluster.Model.Specs.Placement;
@@ -96,7 +97,7 @@ public sealed class PlacementReportTests
         _scene.AddNode("a");
         NodeId home = _scene.AddNode("b");
         _scene.AddNode("c");
-        _scene.SetNode(home, node => node with { Description = node.Description with { Volumes = ["data"] } });
+        _scene.SetNode(home, node => node with { Description = node.Description with { Inventory = NodeInventory.OfNames("data") } });
         _scene.AddService("others", 3);
         ServiceId db = _scene.AddService("db", 1, spec => spec with
         {
@@ -183,7 +184,7 @@ public sealed class PlacementReportTests
         NodeId home = _scene.CurrentOf(db).Single().NodeId;
         NodeId other = _scene.AddNode("b");
         foreach (NodeId node in new[] { home, other })
-            _scene.SetNode(node, row => row with { Description = row.Description with { Volumes = ["data"] } });
+            _scene.SetNode(node, row => row with { Description = row.Description with { Inventory = NodeInventory.OfNames("data") } });
         _scene.UpdateImage(db, "lab/web:2");
         _scene.Settle();
         Assert.DoesNotContain(_scene.TasksOf(db), task => task.NodeId == other);
@@ -251,7 +252,7 @@ public sealed class PlacementReportTests
     private IReadOnlyList<NodeFit> Of(ServiceId service) => PlacementReport.Of(_scene.State, _scene.State.GetService(service)!);
 
     private void SetVolumes(NodeId node, params string[] names) =>
-        _scene.SetNode(node, row => row with { Description = row.Description with { Volumes = [.. names] } });
+        _scene.SetNode(node, row => row with { Description = row.Description with { Inventory = NodeInventory.OfNames(names) } });
 
     private static Func<ServiceSpec, ServiceSpec> Using(params string[] volumes) => spec => spec with
     {

@@ -240,7 +240,7 @@ public sealed class OneOffJobTests
         _scene.SetNode(id, node =>
             node with
             {
-                Description = node.Description with { Volumes = [name], HeldVolumes = [held] },
+                Description = node.Description with { Inventory = new() { Volumes = [held] } },
             }
         );
         _scene.Settle();

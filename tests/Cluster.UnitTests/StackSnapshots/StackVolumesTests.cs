@@ -4,8 +4,10 @@ using Cluster.Manager.StackOperations;
 using Cluster.Model.Objects;
 using Grpc.Core;
 using Xunit;
+using Data = Cluster.Model.Volumes;
 using Mount = Cluster.Model.Specs.Mount;
 using MountType = Cluster.Model.States.MountType;
+using NodeId = Cluster.Model.Ids.NodeId;
 using ServiceMode = Cluster.Model.States.ServiceMode;
 
 namespace Cluster.UnitTests.StackSnapshots;
@@ -28,7 +30,7 @@ public sealed class StackVolumesTests
             found.Volumes.Select(static one => $"{one.Name} {one.Node.NodeName}")
         );
         Assert.Equal(["report"], found.Volumes.SelectMany(static one => one.OtherServices));
-        Assert.Equal("/data of service share is a network share or a device", Assert.Single(found.Skipped).ToString());
+        Assert.Equal("/data of service share is a network share or a device", Assert.Single(found.Skipped));
         Assert.Empty(found.Obstacles);
     }
 
@@ -65,9 +67,28 @@ public sealed class StackVolumesTests
         Assert.Contains(reason, error.Message, StringComparison.Ordinal);
     }
 
+    private static NodeId IdOf(string node) => new(node[0]);
+
+    private static NodeRecord RecordOf(NodeVolumes node)
+    {
+        IEnumerable<Data.HeldVolume> volumes = node.Volumes.Select(static one => new Data.HeldVolume(
+            one.Name,
+            default,
+            one.Name == "nfs" ? Data.HeldVolumeKind.Share : Data.HeldVolumeKind.Live
+        ));
+        return new()
+        {
+            Id = IdOf(node.NodeName),
+            Spec = new() { Name = node.NodeName },
+            Description = new() { Inventory = new() { Volumes = [.. volumes] } },
+            Status = new(),
+            Certificate = new([], [], default),
+        };
+    }
+
     private static NodeVolumes NodeOf(string name, params string[] volumes)
     {
-        NodeVolumes found = new() { NodeId = name, NodeName = name };
+        NodeVolumes found = new() { NodeId = IdOf(name).ToString(), NodeName = name };
         found.Volumes.Add(
             volumes.Select(static volume => new Volume
             {
@@ -118,15 +139,9 @@ public sealed class StackVolumesTests
             ServiceOf("parts", "part-{{.Task.Slot}}"),
             ServiceOf("cache", "cache", ServiceMode.Global),
             ServiceOf("share", "nfs"),
-            ServiceOf("report", "db", stack: "other"),
         ];
-        VolumeClaim claim = new()
-        {
-            Service = "db",
-            Slot = 1,
-            Volume = "db",
-            NodeId = "b",
-        };
-        return new StackVolumes("app", services, _nodes, [claim], shares: ["nfs"]);
+        Data.VolumeClaim claim = new(new("db", 1, "db"), IdOf("b"), default);
+        Data.DataInventory data = new(_nodes.Select(RecordOf), services, [claim], tasks: []);
+        return new StackVolumes(data, [ServiceOf("report", "db", stack: "other")], _nodes, claims: []);
     }
 }

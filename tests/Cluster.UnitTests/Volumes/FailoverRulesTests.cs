@@ -240,12 +240,11 @@ public sealed class FailoverRulesTests
         Run(5);
         NodeId c = AddNode("c");
         HeldVolume other = VolumeScene.Live(VolumeScene.Other);
-        _scene.SetNode(c, node =>
-            node with
-            {
-                Description = node.Description with { IdentifiesVolumes = true, HeldVolumes = [other] },
-            }
-        );
+        _scene.SetNode(c, node => node with { Description = node.Description with
+                {
+                    IdentifiesVolumes = true,
+                    Inventory = new() { Volumes = [other] },
+                } });
 
         // The answer to an earlier loss of the primary does not count.
         _scene.SetState(_a, NodeState.Down);

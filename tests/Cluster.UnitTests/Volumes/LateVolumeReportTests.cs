@@ -81,7 +81,7 @@ public sealed class LateVolumeReportTests : IAsyncLifetime, IDisposable
     public async Task A_load_does_not_wait_for_a_volume_that_no_report_names()
     {
         LateAgent full = await AddAgentAsync([
-            .. Enumerable.Range(100, NodeDescription.MaxVolumes).Select(static i => $"a{i}"),
+            .. Enumerable.Range(100, ReleasedVolumeLists.MaxNames).Select(static i => $"a{i}"),
         ]);
         LateAgent anonymous = await AddAgentAsync();
         anonymous.Labels = AnonymousVolume.Labels;
@@ -126,7 +126,7 @@ public sealed class LateVolumeReportTests : IAsyncLifetime, IDisposable
             EngineVersion = "1",
             Resources = new(4_000_000_000, 8L << 30),
             CopiesVolumes = true,
-            Volumes = [.. volumes.Take(NodeDescription.MaxVolumes)],
+            Inventory = NodeInventory.OfNames(volumes.Take(ReleasedVolumeLists.MaxNames)),
         };
 
     private Task<CliResult> RunAsync(string line) =>

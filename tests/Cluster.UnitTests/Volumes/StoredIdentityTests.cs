@@ -242,15 +242,13 @@ public sealed class StoredIdentityTests : IDisposable
     {
         HeldVolume[] live =
         [
-            .. Enumerable
-                .Range(0, NodeDescription.MaxHeldVolumes)
-                .Select(number => new HeldVolume($"v{number}", _first)),
+            .. Enumerable.Range(0, NodeInventory.MaxVolumes).Select(number => new HeldVolume($"v{number}", _first)),
         ];
         VolumeSnapshot replica = new("a", FirstReplica, DateTimeOffset.UnixEpoch, 1) { Identity = _first };
 
         NodeDescription description = new VolumeHoldings(live, [replica], []).AddTo(new NodeDescription());
-        Assert.True(description.HasMoreVolumes);
-        Assert.Equal(live.OrderBy(static volume => volume.Name, StringComparer.Ordinal), description.HeldVolumes);
+        Assert.True(description.Inventory.IsIncomplete);
+        Assert.Equal(live.OrderBy(static volume => volume.Name, StringComparer.Ordinal), description.Inventory.Volumes);
     }
 
     [Fact]
@@ -286,8 +284,8 @@ public sealed class StoredIdentityTests : IDisposable
     {
         VolumeHoldings holdings = await new VolumeInventory(node.Store, node.Snapshots).ListAsync(None);
         NodeDescription description = holdings.AddTo(new NodeDescription());
-        Assert.True(description is { IdentifiesVolumes: true, HasMoreVolumes: false });
-        return [.. description.HeldVolumes];
+        Assert.True(description is { IdentifiesVolumes: true, Inventory.IsIncomplete: false });
+        return [.. description.Inventory.Volumes];
     }
 
     private static async Task AssertWaitsAsync(SnapshotNode node, VolumeIdentity expected, string reason)

@@ -218,7 +218,7 @@ public sealed class VolumeClaimTests
         NodeRecord restored = before with
         {
             Id = new NodeId(900),
-            Description = before.Description with { Volumes = ["data"] },
+            Description = before.Description with { Inventory = NodeInventory.OfNames("data") },
             Certificate = new NodeCertificate([9], [], NodeRole.Manager),
             Manager = new ManagerInfo(7, "10.0.0.1:2377"),
         };
@@ -249,10 +249,10 @@ public sealed class VolumeClaimTests
     {
         ServiceId db = AddDatabase();
         NodeId home = Place(db);
-        Describe(home, new NodeDescription { Volumes = ["data", "other"] });
+        Describe(home, new NodeDescription { Inventory = NodeInventory.OfNames("data", "other") });
         _scene.Drain(home);
         _scene.AgentsObey();
-        Describe(home, new NodeDescription { Volumes = ["other"] });
+        Describe(home, new NodeDescription { Inventory = NodeInventory.OfNames("other") });
         _scene.AgentsObey();
         Assert.Equal(_second, Place(db));
     }
@@ -261,7 +261,7 @@ public sealed class VolumeClaimTests
     public void Keeps_waiting_while_a_task_has_a_volume_that_its_node_misses()
     {
         NodeId home = Place(AddDatabase());
-        Describe(home, new NodeDescription { Volumes = ["data"] });
+        Describe(home, new NodeDescription { Inventory = NodeInventory.OfNames("data") });
         Describe(home, new NodeDescription());
         Assert.Equal(home, Assert.Single(_scene.State.VolumeClaims).NodeId);
     }
@@ -273,7 +273,7 @@ public sealed class VolumeClaimTests
     {
         Mount share = Data with { Storage = new VolumeStorage { FileSystem = "nfs", Device = ":/data", Options = "addr=10.0.0.9" } };
         if (!isSaidByTheService)
-            foreach (NodeId node in new[] { _first, _second }) Describe(node, new NodeDescription { Volumes = ["data"], SharedVolumes = ["data"] });
+            foreach (NodeId node in new[] { _first, _second }) Describe(node, new NodeDescription { Inventory = Share("data") });
         ServiceId db = AddDatabase(change: spec => isSaidByTheService ? spec with { Container = spec.Container with { Mounts = [share] } } : spec);
         NodeId home = Place(db);
         _scene.Drain(home);
@@ -287,8 +287,8 @@ public sealed class VolumeClaimTests
     {
         SetLevel(FeatureLevels.First);
         ServiceId db = AddDatabase();
-        Describe(_first, new NodeDescription { Volumes = ["data"], SharedVolumes = ["data"] });
-        Assert.Empty(_scene.State.GetNode(_first)!.Description.SharedVolumes);
+        Describe(_first, new NodeDescription { Inventory = Share("data") });
+        Assert.Empty(_scene.State.GetNode(_first)!.Description.Inventory.ShareNames);
         _scene.SetState(Place(db), NodeState.Down);
         _scene.AgentsObey();
         Assert.Equal(_second, Place(db));
@@ -381,16 +381,18 @@ public sealed class VolumeClaimTests
 
     private IReadOnlyList<NodeFit> Report(ServiceId service) => PlacementReport.Of(_scene.State, _scene.State.GetService(service)!);
 
+    private static NodeInventory Share(string name) => new() { Volumes = [new HeldVolume(name, default, HeldVolumeKind.Share)] };
+
     private void SetLevel(int level) => _scene.Change(t => t.Put(t.Cluster! with { FeatureLevel = level }));
 
     private void SetVolumes(NodeId id, ValueList<string> names) =>
-        _scene.SetNode(id, node => node with { Description = node.Description with { Volumes = names } });
+        _scene.SetNode(id, node => node with { Description = node.Description with { Inventory = NodeInventory.OfNames(names) } });
 
     /// <summary>As the node itself does it.</summary>
     private void Describe(NodeId id, NodeDescription volumes)
     {
         NodeDescription known = _scene.State.GetNode(id)!.Description;
         _scene.Do(t => NodeStatusUpdates.MarkReady(
-            t, id, known with { Volumes = volumes.Volumes, SharedVolumes = volumes.SharedVolumes }, "10.0.0.1"));
+            t, id, known with { Inventory = volumes.Inventory }, "10.0.0.1"));
     }
 }

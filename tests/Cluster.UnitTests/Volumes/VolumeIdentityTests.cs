@@ -426,8 +426,7 @@ public sealed class VolumeIdentityTests
         NodeDescription description = new()
         {
             IdentifiesVolumes = true,
-            HeldVolumes = [Live(First)],
-            Volumes = ["data"],
+            Inventory = new() { Volumes = [Live(First)] },
         };
         old.Do(tx => Cluster.Control.Dispatcher.NodeStatusUpdates.MarkReady(tx, node, description, "10.0.0.1"));
         old.AddService("db", 1, static spec => WithVolumes(spec, "data"));

@@ -97,7 +97,7 @@ public sealed class VolumeMoveTests
     public void A_service_waits_and_says_why_when_no_node_can_take_its_volume()
     {
         ServiceId db = AddDatabase("data");
-        _scene.SetNode(_b, static node => node with { Description = node.Description with { Volumes = ["data"] } });
+        _scene.SetNode(_b, static node => node with { Description = node.Description with { Inventory = NodeInventory.OfNames("data") } });
         _scene.SetNode(_c, static node => node with { Description = node.Description with { CopiesVolumes = false } });
         Assert.Equal(
             "volume data cannot move: b has another volume named data",

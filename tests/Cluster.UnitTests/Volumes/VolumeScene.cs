@@ -94,8 +94,7 @@ internal sealed class VolumeScene
         {
             CopiesVolumes = true,
             IdentifiesVolumes = true,
-            HeldVolumes = [.. volumes],
-            Volumes = [.. volumes.Where(static one => one.Kind == HeldVolumeKind.Live).Select(static one => one.Name)],
+            Inventory = Control.State.GetNode(node)!.Description.Inventory with { Volumes = [.. volumes] },
         };
         Control.Do(transaction => NodeStatusUpdates.MarkReady(transaction, node, description, "10.0.0.1"));
         Settle();

@@ -38,7 +38,7 @@ internal sealed class BackupScheduleCommand : CliCommand
         : base(
             context,
             "schedule",
-            "Back up the cluster state, the volumes of services and the images that exist in no registry, by default "
+            "Back up the cluster state, the data of services and the images that exist in no registry, by default "
                 + "daily at 03:00 UTC with a generated password. Run it again to change settings"
         )
     {
@@ -118,6 +118,8 @@ internal sealed class BackupScheduleCommand : CliCommand
             throw;
         }
 
+        await BackupStatusCommand.PrintSettingsAsync(Output, stored.ToModel());
+        await DataReport.PrintPlanAsync(daemon, Context, state, schedule.Scope, ct);
         await PrintAsync(stored.ToModel(), flags, address == before?.Repository.Address ? null : generated);
         await new DrillJobs(daemon, Context).FollowAsync(schedule.Repository, ct);
     }
@@ -167,7 +169,6 @@ internal sealed class BackupScheduleCommand : CliCommand
     private async Task PrintAsync(ServiceRecord job, ParseResult flags, string? password)
     {
         string address = BackupRepository.Of(job.Spec).Address;
-        await BackupStatusCommand.PrintSettingsAsync(Output, job);
         await Output.WriteLineAsync("\nKeep these outside the cluster. Without them, no backup can be restored:");
         await Output.WriteLineAsync($"  the repository's address: {address}");
         foreach (Credential credential in Credential.NeededFor(address))

@@ -63,6 +63,7 @@ internal sealed class BackupStatusCommand(CliContext context)
             last is null ? "none" : $"{Describe(last.StartedAt)}: {Describe(last.State)}"
         );
         await PrintAsync(Output, "Last success", success is null ? "none" : Describe(success.EndedAt));
+        await DataReport.PrintOmissionsAsync(daemon, Output, BackupSchedule.Of(job.Spec).Scope, ct);
         if (await FindRestoreAsync(daemon, ct) is { } restore)
         {
             await PrintAsync(Output, "Problem", restore);

@@ -72,6 +72,10 @@ internal static class Reductions
                 Images = { told.Images.Where(key => view.SeesImage(key) || view.OwnImageKeys.Contains(key)) },
                 Volumes = { told.Volumes.Where(view.SeesVolume) },
                 SharedVolumes = { told.SharedVolumes.Where(view.SeesVolume) },
+                TaskData = { told.TaskData.Where(data => view.OwnsServiceName(data.Service)) },
+                AllVolumes = told.AllVolumes is { } all
+                    ? new() { Volumes = { all.Volumes.Where(one => view.SeesVolume(one.Name)) } }
+                    : null,
             },
         };
     }

@@ -64,5 +64,5 @@ public sealed class VolumeSelectionTests
         new() { NodeId = node.ToString(), Volumes = { names.Select(name => new V1.Volume { Name = name }) } };
 
     private IReadOnlyList<SelectedVolume> Select(V1.NodeVolumes[] listed, params V1.VolumeClaim[] reviewed) =>
-        new VolumeSelection(_old.Save(), listed).Select(reviewed);
+        new VolumeSelection(_old.Save(), new("s3:repository", HasAllData: true), listed).Select(reviewed);
 }

@@ -9,6 +9,7 @@ using Cluster.Client.Contexts;
 using Cluster.Model.Certificates;
 using Cluster.Model.Objects;
 using Cluster.Model.States;
+using Cluster.Model.Volumes;
 using Cluster.UnitTests.Cli.Fakes;
 using Cluster.UnitTests.Manager;
 using Cluster.UnitTests.Volumes;
@@ -88,7 +89,7 @@ public sealed class SyncCluster : IAsyncLifetime, IDisposable
             Hostname = "w1",
             EngineVersion = "1",
             Resources = new(4_000_000_000, 8L << 30),
-            Volumes = [.. Node.Store.Named().Select(static volume => volume.Name)],
+            Inventory = NodeInventory.OfNames(Node.Store.Named().Select(static volume => volume.Name)),
         };
 
     private async Task<int> ServeAsync(
@@ -105,7 +106,7 @@ public sealed class SyncCluster : IAsyncLifetime, IDisposable
 
             // The worker reports late: only when a manager asks.
             await _session.SendAsync(new AgentMessage.NodeStatusUpdate(Describe(), LeaveState.None), ct);
-            foreach (string name in Describe().Volumes)
+            foreach (string name in Describe().Inventory.Names)
             {
                 volumes.All[name] = [];
             }

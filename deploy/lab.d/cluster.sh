@@ -3,7 +3,7 @@
 
 lab_up() {
     local managers="" workers="" allowed="" election="" fast_path="" stack=1 build=build_quickly form notes="" preparing wanted unwanted earlier
-    local webhooks=""
+    local webhooks="" own_dir=""
     local -A tokens=()
     read_options "$@"
     wanted=$(seq -f 'm%g' "$managers" && seq -f 'w%g' "$workers")
@@ -31,6 +31,7 @@ lab_up() {
     [[ -z $election ]] || printf '%s\n' "$election" >"$lab_state/election"
     [[ -z $fast_path ]] || touch "$lab_state/fast-path"
     [[ -z $webhooks ]] || touch "$lab_state/git-webhooks"
+    [[ -z $own_dir ]] || printf '%s\n' "$own_dir" >"$lab_state/own-dir"
     printf '%s\n' "$wanted" >"$lab_state/nodes"
 
     step "starting hosts: ${wanted//$'\n'/ }"

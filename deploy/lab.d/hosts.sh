@@ -62,6 +62,11 @@ clusterd_listens_or_died() { clusterd_listens || ! clusterd_pid >/dev/null; }
 # shellcheck disable=SC2016 # expanded by that shell
 record_process='echo "$$ $(sed "s/.*) //" /proc/$$/stat | cut -d" " -f20)" >"$1.new"; mv "$1.new" "$1"; shift'
 
+# Run in a new mount namespace with LAB SOURCE TARGET COMMAND…. Its copies of other labs' mounts would keep those busy.
+# shellcheck disable=SC2016 # expanded by that shell
+mount_own_directory='findmnt -rno TARGET | grep -E "^/(run/netns|run/cluster-lab|var/lib/cluster-lab)/" | grep -v "/$1[-/]" | sort -r |
+    xargs -r umount --lazy 2>/dev/null; mkdir -p "$2" && mount --bind "$2" "$3" && shift 3 && exec "$@"'
+
 # Starts the current node's clusterd in a session of its own and waits until it answers.
 start_clusterd() {
     # One that is there may be about to end: killed a moment ago, and not out of memory yet.
@@ -70,13 +75,15 @@ start_clusterd() {
     if ! clusterd_pid >/dev/null; then
         mkdir -p "$node_state" "$node_run"
         rm -f "$node_pid_file"
-        local allowed="" election="" fast_path="" webhooks=""
+        local allowed="" election="" fast_path="" webhooks="" apart=()
         [[ ! -e $lab_state/allowed ]] || allowed=$(<"$lab_state/allowed")
         [[ ! -e $lab_state/election ]] || election=$(<"$lab_state/election")
         [[ ! -e $lab_state/fast-path ]] || fast_path=yes
         [[ ! -e $lab_state/git-webhooks ]] || webhooks=0.0.0.0:2380
+        [[ ! -e $lab_state/own-dir ]] ||
+            apart=(unshare --mount --propagation private sh -c "$mount_own_directory" - "$lab" "$lab_state/$node.own" "$(<"$lab_state/own-dir")")
         # shellcheck disable=SC2016 # expanded by the inner shell
-        with_standard_files on_node setsid -f bash -c "$record_process"'; exec "$@"' - "$node_pid_file" \
+        with_standard_files on_node setsid -f bash -c "$record_process"'; exec "$@"' - "$node_pid_file" "${apart[@]}" \
             clusterd --state-dir "$node_state" --run-dir "$node_run" --container-namespace "$container_namespace" --metrics-addr 0.0.0.0:2378 \
             ${allowed:+--allow "$allowed"} ${election:+--election-timeout "$election"} ${fast_path:+--fast-path} \
             ${webhooks:+--git-webhook-addr "$webhooks"} \

@@ -18,6 +18,7 @@ read_options() {
             --election-timeout) election=${2:-}; shift ;;
             --fast-path) fast_path=yes ;;
             --git-webhooks) webhooks=yes ;;
+            --own-dir) own_dir=${2:-}; [[ -d $own_dir ]] || bad_usage "--own-dir needs an existing directory"; shift ;;
             --native) build=build_programs ;;
             --managed) build=build_managed_programs ;;
             *) bad_usage "'up' has no option '$1'" ;;

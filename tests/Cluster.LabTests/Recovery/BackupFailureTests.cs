@@ -58,9 +58,26 @@ public sealed class BackupFailureTests(ITestOutputHelper output)
             -c 'trap exit TERM; [ -e /data/note ] || echo $RANDOM$RANDOM >/data/note; sleep 1d & wait'
         cluster service create -q --name stopped --replicas 0 --mount source=archive,target=/data lab/web:1
         cluster service create -q --name picky --constraint node.hostname!=new lab/web:1
+        mkdir bound; echo saved | tee bound/file >single
+        cluster service create -q --name bound --mount "type=bind,source=$PWD/bound,target=/data" \
+            --mount "type=bind,source=$PWD/single,target=/single" lab/web:1
+
+        # A named volume takes over the data of an anonymous one.
+        cluster service create -q --name forgot --mount target=/data lab/web:1 2>&1 | tee said
+        grep -q '/data of service forgot is an anonymous volume' said
+        cluster exec forgot sh -c 'echo precious >/data/file'
+        cluster service update -q --mount-add source=taken,target=/data forgot
+        [[ $(cluster exec forgot cat /data/file) == precious ]]
+        cluster service rm --wait forgot
+        cluster volume rm taken
+
         cluster volume create archive
         echo old >"$(path archive)/file"
         cp "$(path notes)/note" note
+        mv bound moved
+        fails 'bind mount .*/bound of m1' cluster backup run
+        [[ ! -e bound ]]
+        mv moved bound
         cluster backup run
         head -c 4M /dev/urandom | tee rows >"$(path rows)/file"
         cluster backup run
@@ -79,6 +96,7 @@ public sealed class BackupFailureTests(ITestOutputHelper output)
         fails 'part of a cluster' "${restore[@]}" --password-file password
         cluster node leave --force
         cluster volume rm archive notes
+        echo newer >bound/file; rm single
         fails 'wrong password' "${restore[@]}" --password-file wrong
         fails 'runs without one: give --password-file' "${restore[@]}" --secret own
         "${restore[@]}" --password-file password --dry-run >said 2>&1
@@ -98,6 +116,8 @@ public sealed class BackupFailureTests(ITestOutputHelper output)
 
         cluster exec db cat /data/file | cmp - rows
         cluster exec agent cat /data/note | cmp - note
+        [[ $(cluster exec bound cat /data/file /single | xargs) == 'saved saved' ]]
+        grep -x newer bound?*/file
         [[ $(cat "$(path archive)/file") == old ]]
         kept=$(cluster volume snapshot ls --format '{{.Name}}' rows | sort | head -n 1)
         cluster volume cp --snapshot "$kept" rows:/file kept

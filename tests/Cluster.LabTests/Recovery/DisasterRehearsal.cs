@@ -6,8 +6,9 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Recovery;
 
 /// <summary>
-/// Follows the manual's disaster recovery page. A shop with Postgres, a secret, a route and a locally built image is
-/// backed up on m1 and m2, that lab is destroyed, and w1 and w2 of another lab must serve every row again.
+/// Follows the manual's disaster recovery page. A shop with a secret, a route, a locally built image and three Postgres
+/// servers is backed up under writes on m1 and m2, that lab is destroyed, and w1 and w2 of another lab must have every row
+/// again. The servers have their data on a bind mount, in an image's volume, and in two volumes. No two hosts share a disk.
 /// </summary>
 /// <param name="output">Gets what the commands print.</param>
 /// <param name="name">Up to four letters for the names of the labs.</param>
@@ -31,15 +32,27 @@ internal sealed class DisasterRehearsal(ITestOutputHelper output, string name, s
         COPY rows /www/cgi-bin/rows
         ENTRYPOINT ["httpd", "-f", "-p", "80", "-h", "/www"]
         END
+        mkdir unnamed
+        printf 'FROM postgres:15\nVOLUME /var/lib/postgresql/data\n' >unnamed/Dockerfile
         cat >shop.yml <<'END'
+        x-postgres: &postgres
+          environment: {POSTGRES_PASSWORD_FILE: /run/secrets/password}
+          secrets: [password]
+          healthcheck: {test: [CMD, pg_isready, -h, 127.0.0.1], interval: 1s, start_period: 5m}
+          deploy: {placement: {constraints: [node.labels.db == true]}}
         services:
           db:
+            <<: *postgres
             image: postgres:15
-            environment: {POSTGRES_PASSWORD_FILE: /run/secrets/password}
-            secrets: [password]
-            volumes: ["data:/var/lib/postgresql/data"]
-            healthcheck: {test: [CMD, pg_isready, -h, 127.0.0.1], interval: 1s, start_period: 5m}
-            deploy: {placement: {constraints: [node.labels.db == true]}}
+            environment: {POSTGRES_PASSWORD_FILE: /run/secrets/password, POSTGRES_INITDB_WALDIR: /wal}
+            volumes: ["data:/var/lib/postgresql/data", "wal:/wal"]
+          bound:
+            <<: *postgres
+            image: postgres:15
+            volumes: ["./disk/pgdata:/var/lib/postgresql/data"]
+          unnamed:
+            <<: *postgres
+            build: ./unnamed
           web:
             build: ./site
             init: true
@@ -50,16 +63,36 @@ internal sealed class DisasterRehearsal(ITestOutputHelper output, string name, s
           password: {external: true}
         volumes:
           data: {x-cluster-copies: 2}
+          wal: {x-cluster-copies: 2}
         END
         echo "secret $RANDOM" | cluster secret create password -
         cluster node update --label-add db=true m2
-        cluster stack deploy --build -c shop.yml shop
+        cluster stack deploy --build -c shop.yml shop 2>&1 | tee deploy.log
+        grep -q '/var/lib/postgresql/data of service shop_unnamed is an anonymous volume' deploy.log
+        [ ! -e disk/pgdata ]
         cluster exec shop_db psql -U postgres -c 'create table orders (id serial, note text)'
         """;
 
     private const string AddRows = """
         cluster exec shop_db psql -U postgres -c \
             'insert into orders (note) select md5(random()::text) from generate_series(1, 500)'
+        """;
+
+    /// <summary>Checkpoints recycle the WAL, so data and WAL of different instants would not recover. The writers end with the lab.</summary>
+    private const string StartWriters = """
+        for server in db bound unnamed; do
+            cluster exec shop_$server psql -U postgres -c 'create table ticks as select generate_series(1, 1000) as n'
+            setsid -f cluster exec shop_$server psql -U postgres -c 'do $$ begin for n in 1001..1000000 loop
+                insert into ticks values (n); commit; perform pg_sleep(0.05);
+                if n % 20 = 0 then checkpoint; end if; end loop; end $$' </dev/null >/dev/null 2>&1
+        done
+        """;
+
+    /// <summary>Prints for each server the number of its rows, or 0 if there is a gap among them.</summary>
+    private const string CountTicks = """
+        for server in db bound unnamed; do
+            cluster exec shop_$server psql -U postgres -Atc 'select case count(*) when max(n) then max(n) else 0 end from ticks'
+        done
         """;
 
     /// <summary>The server listens only in the lab's network, and ends with the lab. It leaves sockets in /tmp.</summary>
@@ -75,6 +108,8 @@ internal sealed class DisasterRehearsal(ITestOutputHelper output, string name, s
 
     private readonly string _directory = $"/var/tmp/disaster-{Path.GetRandomFileName()}";
 
+    private int[] _ticks = [];
+
     private readonly string[] _page = File.ReadAllLines(
         Path.Combine(PageCommands.Project, "docs/disaster-recovery.md")
     );
@@ -89,8 +124,9 @@ internal sealed class DisasterRehearsal(ITestOutputHelper output, string name, s
         try
         {
             Directory.CreateDirectory(Path.Combine(_directory, "repository"));
-            await before.UseAsync(output, async () => rows = await BackUpAsync(before, ct), ct);
-            await after.UseAsync(output, () => RestoreAsync(after, rows, ct), ct);
+            string[] ownDisks = ["--own-dir", Directory.CreateDirectory(Path.Combine(_directory, "disk")).FullName];
+            await before.UseAsync(output, async () => rows = await BackUpAsync(before, ct), ct, ownDisks);
+            await after.UseAsync(output, () => RestoreAsync(after, rows, ct), ct, ownDisks);
         }
         finally
         {
@@ -129,7 +165,12 @@ internal sealed class DisasterRehearsal(ITestOutputHelper output, string name, s
         // Each loaded image would be backed up.
         const string Unused = "cluster image ls --format '{{.Repository}}:{{.Tag}}' | grep -E 'redis|python|nginx'";
         await TypeAsync(lab, "m1", $"{Unused} | xargs cluster image rm\n{Deploy}\n{AddRows}", ct);
-        string printed = await TypeAsync(lab, "m1", string.Join('\n', CommandsUnder("## Schedule backups")), ct);
+
+        // The default time of day would start another run whenever the test passes it.
+        string[] scheduling = [.. CommandsUnder("## Schedule backups")];
+        scheduling[0] += " --schedule '0 0 29 2 *'";
+        string printed = await TypeAsync(lab, "m1", string.Join('\n', scheduling), ct);
+        Assert.Matches(@"bind mount .*/disk/pgdata of m2 \(\d", printed);
         string password = printed
             .Split('\n')
             .Single(line => line.Contains("password: ", StringComparison.Ordinal))
@@ -139,7 +180,25 @@ internal sealed class DisasterRehearsal(ITestOutputHelper output, string name, s
         // The schedule outlives the manager that made it, and that built the image.
         await TypeAsync(lab, "m2", "cluster node demote m1", ct);
         await lab.KillAllAsync("m1", ct);
-        await TypeAsync(lab, "m2", $"cluster node rm --force m1\n{AddRows}\ncluster backup run", ct);
+        await TypeAsync(lab, "m2", $"cluster node rm --force m1\n{AddRows}\n{StartWriters}", ct);
+        _ticks = await CountTicksAsync(lab, "m2", ct);
+        Assert.DoesNotContain(
+            "Left out",
+            await TypeAsync(lab, "m2", "cluster backup run", ct),
+            StringComparison.Ordinal
+        );
+        Assert.All(_ticks.Zip(await CountTicksAsync(lab, "m2", ct)), ticks =>
+            Assert.InRange(ticks.First, 1000, ticks.Second - 1)
+        );
+
+        string drill = await TypeAsync(
+            lab,
+            "m2",
+            "cluster backup verify shop --service bound -- psql -U postgres -c 'table ticks limit 1'",
+            ct
+        );
+        Assert.Contains("anonymous volume shop_unnamed.1:/var/lib/postgresql/data (", drill, StringComparison.Ordinal);
+        Assert.DoesNotContain("no task has used them", drill, StringComparison.Ordinal);
         IReadOnlyList<string> rows = await FetchRowsAsync(lab, "m2", ct);
         Assert.Equal(1000, rows.Count);
         return rows;
@@ -179,11 +238,26 @@ internal sealed class DisasterRehearsal(ITestOutputHelper output, string name, s
             ct
         );
         await TypeAsync(lab, "w2", $"{join} --advertise-addr {Lab.AddressOf("w2")}", ct);
-        await restoring;
+        Assert.Contains("the services run on their data", await restoring, StringComparison.Ordinal);
 
+        Assert.All(_ticks.Zip(await CountTicksAsync(lab, "w1", ct)), ticks =>
+            Assert.InRange(ticks.Second, ticks.First, int.MaxValue)
+        );
+        Assert.DoesNotContain(
+            "restored-",
+            await TypeAsync(lab, "w1", "cluster volume ls", ct),
+            StringComparison.Ordinal
+        );
         Assert.Equal(rows, await FetchRowsAsync(lab, "w1", ct));
         Assert.Equal("w1\nw2", await TypeAsync(lab, "w1", "cluster node ls --format '{{.Hostname}}' | sort", ct));
         Assert.Matches("Last run: .*: completed", await TypeAsync(lab, "w1", "cluster backup status", ct));
+    }
+
+    private async Task<int[]> CountTicksAsync(Lab lab, string host, CancellationToken ct)
+    {
+        int[] counts = [.. (await TypeAsync(lab, host, CountTicks, ct)).Split('\n').Select(int.Parse)];
+        Assert.Equal(3, counts.Length);
+        return counts;
     }
 
     private async Task StartRepositoryAsync(Lab lab, CancellationToken ct)

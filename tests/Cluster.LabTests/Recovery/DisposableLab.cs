@@ -11,11 +11,17 @@ internal static class DisposableLab
         new($"{Lab.NamePrefix}{Environment.ProcessId}{suffix}", managers, workers);
 
     /// <summary>Starts the lab, runs the test, and destroys the lab. A failure prints the logs of its hosts.</summary>
-    public static async Task UseAsync(this Lab lab, ITestOutputHelper output, Func<Task> test, CancellationToken ct)
+    public static async Task UseAsync(
+        this Lab lab,
+        ITestOutputHelper output,
+        Func<Task> test,
+        CancellationToken ct,
+        params string[] options
+    )
     {
         try
         {
-            await lab.UpAsync(["--no-stack"], ct);
+            await lab.UpAsync(["--no-stack", .. options], ct);
             await test();
         }
         catch

@@ -35,7 +35,7 @@ internal sealed class DrillMounts(SavedState state, IReadOnlyList<SavedVolume> s
         _volumes.AddRange(own.Where(static volume => volume.Kind == PlaceKind.Volume));
         List<Mount> mounts =
         [
-            .. service.Spec.Container.Mounts.Select(mount => ConvertBind(service, mount, own) ?? mount),
+            .. service.Spec.Container.Mounts.Select(mount => ConvertBind(service, mount.AsBind(), own) ?? mount),
         ];
         foreach (
             IGrouping<string, SavedVolume> ofTarget in own.Where(static one => one.Kind == PlaceKind.Anonymous)
@@ -102,7 +102,9 @@ internal sealed class DrillMounts(SavedState state, IReadOnlyList<SavedVolume> s
                 .Where(one => one.Path == first.Path)
                 .Select(one => one with { Name = name, Services = [service.Spec.Name] })
         );
-        string subpath = first.IsFile ? SavedVolume.FileName : source[first.Path.Length..].TrimStart('/');
+        string subpath = first.IsFile
+            ? SavedVolume.FileName
+            : $"{source[first.Path.Length..]}/{mount.Subpath}".Trim('/');
         return MountOf(name, mount.Target, subpath) with { ReadOnly = mount.ReadOnly };
     }
 

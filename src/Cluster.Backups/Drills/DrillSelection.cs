@@ -124,7 +124,7 @@ internal sealed record DrillSelection(
             .. service.Spec.Networks.Select(static network => $"network {network.Name}"),
             .. service
                 .Spec.Container.Mounts.Where(static mount => mount.IsNamedVolume() || mount.IsDataPath())
-                .Select(static mount => $"volume {mount.Source}"),
+                .Select(static mount => $"volume {mount.AsBind().Source}"),
         ];
 }
 

@@ -144,7 +144,8 @@ internal sealed class GroupBackup(
         }
 
         string[] id = volume.Kind == PlaceKind.Volume ? [] : [ClusterBackup.PlaceTag + volume.Id];
-        settings = settings with { ViewPath = view.Path, Tags = [.. tags, .. view.Tags, .. id] };
+        string[] path = volume.Kind == PlaceKind.Path ? PathRestore.TagsOf(volume.Path, view.IsFile) : [];
+        settings = settings with { ViewPath = view.Path, Tags = [.. tags, .. view.Tags, .. id, .. path] };
         await views.WhileKeptAsync(async kept => volume = await RunJobAsync(volume, volume.NodeId, settings, kept), ct);
         return volume with { IsFile = view.IsFile };
     }

@@ -79,7 +79,7 @@ internal sealed class VolumeSelection(SavedState state, BackupScope scope, IRead
             selected.Add(
                 new SelectedVolume(volume, obstacle, hasNamesake)
                 {
-                    IsUnprepared = answer?.Unprepared.Contains(volume.Name) == true,
+                    IsUnprepared = place.Kind == PlaceKind.Volume && answer?.Unprepared.Contains(volume.Name) == true,
                 }
             );
         }

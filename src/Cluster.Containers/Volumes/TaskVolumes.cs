@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Cluster.Agent.Runtime;
 using Cluster.Containers.Mounts;
 using Cluster.Model.Logs;
 using Cluster.Model.Volumes;
@@ -11,6 +12,7 @@ namespace Cluster.Containers.Volumes;
 /// </summary>
 internal sealed class TaskVolumes(VolumeStore store, VolumeOrigins origins, TimeProvider time)
 {
+    private const string OriginLabel = "cluster.volume.kept-from";
     private const int MaxKept = 200;
 
     /// <summary>Kept volumes must not be what fills a disk.</summary>
@@ -90,9 +92,14 @@ internal sealed class TaskVolumes(VolumeStore store, VolumeOrigins origins, Time
             try
             {
                 origins.Update(origin.Name, stored => stored with { Kept = kept });
-                await store.KeepAsync(origin.Directory, ct);
+                string name = await store.KeepAsync(origin.Directory, ct);
+                await store.RelabelAsync(
+                    name,
+                    labels => labels.With(OriginLabel, $"{origin.Service}.{origin.Slot}:{origin.Target}"),
+                    ct
+                );
             }
-            catch (IOException) when (IsDiskAlmostFull())
+            catch (Exception e) when (e is IOException or RuntimeException && IsDiskAlmostFull())
             {
                 // It would expire at once, and the disk needs the space.
                 origins.Remove(origin);

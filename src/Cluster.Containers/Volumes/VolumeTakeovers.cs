@@ -56,7 +56,7 @@ internal sealed class VolumeTakeovers(string volumes, VolumeStore store, TaskVol
             }
 
             // A user may have given the volume other content meanwhile.
-            bool isUntouched = takeover.Source.Length > 0 || VolumeStore.IsEmpty(store.PathOf(volume));
+            bool isUntouched = takeover.Source.Length > 0 || HasOnlyMountPoints(volume);
             if (isUntouched && takeover.Identity == IdentityOf(volume))
             {
                 Copy(volume, takeover, isRunning);
@@ -65,6 +65,13 @@ internal sealed class VolumeTakeovers(string volumes, VolumeStore store, TaskVol
             File.Delete(Path.Combine(_directory, volume));
             Interop.Sync(_directory);
         }
+    }
+
+    /// <summary>Creating a container leaves a directory or an empty file for each mount below the volume's.</summary>
+    private bool HasOnlyMountPoints(string volume)
+    {
+        EnumerationOptions all = new() { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
+        return new DirectoryInfo(store.PathOf(volume)).EnumerateFiles("*", all).All(static file => file.Length == 0);
     }
 
     private void Copy(string volume, Takeover takeover, Func<TaskId, bool> isRunning)

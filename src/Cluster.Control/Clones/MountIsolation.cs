@@ -81,6 +81,18 @@ internal sealed partial class MountIsolation(IsolationContext clone, ServiceSpec
     private Mount? IsolateBind(Mount mount)
     {
         bool isAllowed = clone.Info.Allowances.Binds.Contains(mount.Source);
+        if (!isAllowed && mount is { Data: DataUse.Scratch, ReadOnly: false })
+        {
+            clone.Note(service, $"an empty volume instead of {mount.Source} at {mount.Target}: it is scratch");
+            return new Mount
+            {
+                Type = MountType.Volume,
+                Source = "",
+                Target = mount.Target,
+                Data = DataUse.Scratch,
+            };
+        }
+
         if (!isAllowed && FindRisk(mount) is { } risk)
         {
             string advice = clone.Info.IsFromBackup ? "" : " ('stack clone --allow-bind' keeps it, read-only)";

@@ -55,9 +55,14 @@ internal sealed class ServiceOutcomes(
         {
             Targets = [.. started.Select(task => after.GetNode(task.NodeId)!.Name).Order(StringComparer.Ordinal)],
             Reasons = [.. unreplaced.Select(task => Explain(service, task)).Distinct().Take(MaxSentences)],
-            Notes = [.. NotesOf(service, started, kept).Distinct().Take(MaxSentences)],
+            Notes = Shorten([.. NotesOf(service, started, kept).Distinct()]),
         };
     }
+
+    private static ValueList<string> Shorten(string[] notes) =>
+        notes.Length <= MaxSentences
+            ? [.. notes]
+            : [.. notes[..MaxSentences], $"and {notes.Length - MaxSentences} more notes"];
 
     private static ServiceEffect EffectOf(int before, int kept, int after)
     {

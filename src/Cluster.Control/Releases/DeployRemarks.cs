@@ -70,6 +70,7 @@ public sealed record DeployRemarks(IReadOnlyList<string> Warnings, IReadOnlyList
     private static IEnumerable<string> OfNewTasks(StoreView view, ServiceSpec service) =>
         [
             .. DataWarnings.OfTwoWriters(view, service),
+            .. DataWarnings.OfOtherWriters(view, service),
             .. DataWarnings.OfFailover(view, service),
             .. DataWarnings.OfAnonymousVolumes(view, service),
             .. DataWarnings.OfLayers(view, service),

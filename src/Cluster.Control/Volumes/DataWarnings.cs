@@ -21,6 +21,19 @@ internal static class DataWarnings
             );
     }
 
+    /// <summary>Names the other services that write to the same source, if one of the two mounts is exclusive.</summary>
+    public static IEnumerable<string> OfOtherWriters(StoreView view, ServiceSpec service) =>
+        from mount in WrittenBy(service)
+        from other in view.Services
+        where other.Spec.Name != service.Name && DataInventory.MayHaveData(other)
+        where
+            WrittenBy(other.Spec)
+                .Any(same =>
+                    same.Source == mount.Source && (same.Data == DataUse.Exclusive || mount.Data == DataUse.Exclusive)
+                )
+        select $"services {string.Join(" and ", new[] { service.Name, other.Spec.Name }.Order(StringComparer.Ordinal))} both write to "
+            + $"{MountData.Describe(mount.Source)}, which is exclusive. Make one mount read-only, or keep them on different nodes";
+
     /// <summary>Names the bind mounts that keep a replicated volume from failing over.</summary>
     public static IEnumerable<string> OfFailover(StoreView view, ServiceSpec service)
     {
@@ -62,4 +75,9 @@ internal static class DataWarnings
             select data;
         return AnonymousData.Warnings(service, reported);
     }
+
+    private static IEnumerable<Mount> WrittenBy(ServiceSpec service) =>
+        service
+            .Container.Mounts.Select(MountData.AsBind)
+            .Where(static mount => mount is { ReadOnly: false, Source.Length: > 0 });
 }

@@ -30,8 +30,11 @@ internal static class PathAdoption
 
         foreach (VolumeClaim claim in chosen.Where(claim => claim.NodeId != target.Id))
         {
+            // After a restore, the copy is no newer than what it replaces, and that is gone.
+            string former = VolumeClaims.LastNodeOf(transaction, claim);
+            long generation = transaction.GetNode(claim.NodeId).IsMember() ? 1 : claim.PendingGeneration;
             transaction.Put(
-                new VolumeClaim(claim.Key, target.Id, transaction.Now, VolumeClaims.LastNodeOf(transaction, claim))
+                new VolumeClaim(claim.Key, target.Id, transaction.Now, former) { PendingGeneration = generation }
             );
         }
 

@@ -64,7 +64,7 @@ public static class PathClaims
 
     /// <param name="mounts">Those of the task's template.</param>
     internal static IEnumerable<ClaimedPath> Of(ServiceRecord service, IEnumerable<Mount> mounts, int slot) =>
-        from mount in mounts
+        from mount in mounts.Select(MountData.AsBind)
         where MountData.HoldsTasks(service.Spec, mount) && DataInventory.MayHaveData(service)
         let path = SourceOf(mount, service, slot)
         where path is not null
@@ -92,7 +92,10 @@ public static class PathClaims
             }
             else if (Supersedes(view, task, known, path))
             {
-                yield return new VolumeClaim(path.Key, task.NodeId, now, VolumeClaims.LastNodeOf(view, known));
+                yield return new VolumeClaim(path.Key, task.NodeId, now, VolumeClaims.LastNodeOf(view, known))
+                {
+                    PendingGeneration = known.PendingGeneration,
+                };
             }
         }
     }
@@ -108,7 +111,7 @@ public static class PathClaims
                 .Nodes.Where(node =>
                     node.Id != claim.NodeId && node.IsMember() && !HasOtherData(view, node, path, claim)
                 )
-                .Where(node => HasData(node, path, isLost, node.Name == VolumeClaims.LastNodeOf(view, claim)))
+                .Where(node => HasData(node, path, claim, node.Name == VolumeClaims.LastNodeOf(view, claim)))
                 .Select(static node => node.Id),
         ];
         return isLost && others.Length > 0 ? others : [claim.NodeId, .. others];
@@ -130,7 +133,7 @@ public static class PathClaims
         from path in paths
         let claim = Find(view, path)
         where claim is not null && node.Description.FeatureLevel >= FeatureLevels.Fourth
-        where claim.NodeId != node.Id || path.Mount.Data != DataUse.Unspecified
+        where claim.NodeId != node.Id || path.Mount.Data != DataUse.Unspecified || HasRun(view, claim)
         select new ExpectedVolume(path.Path, default);
 
     /// <summary>Returns the path whose data a slot would lack on the node, or null.</summary>
@@ -151,13 +154,22 @@ public static class PathClaims
             || Of(service, service.Spec.Container.Mounts, claim.Key.Slot).All(path => path.Key != claim.Key);
     }
 
+    /// <summary>A service that is created anew may start without the directory, which is how users reset a stack.</summary>
+    private static bool HasRun(StoreView view, VolumeClaim claim) =>
+        view.FindServiceByName(claim.Key.Service) is { } service
+        && (
+            claim.Since >= service.Meta.CreatedAt
+            || view.TasksOfService(service.Id)
+                .Any(static task => task.Status.State == TaskState.Running || task.Status.ExitCode is not null)
+        );
+
     private static IEnumerable<Mount> DataMountsOf(object? row) =>
         row is ServiceRecord { Removing: false } service
             ? service.Spec.Container.Mounts.Where(MountData.IsDataPath)
             : [];
 
     private static string? SourceOf(Mount mount, ServiceRecord service, int slot) =>
-        ServiceVolumes.NameOf(mount, service, slot)?.TrimEnd('/') is { Length: > 0 } path ? path : null;
+        ServiceVolumes.NameOf(mount.AsBind(), service, slot)?.TrimEnd('/') is { Length: > 0 } path ? path : null;
 
     private static HostPathState? StateOn(NodeRecord node, ClaimedPath path) =>
         node.Description.Inventory.FindPath(path.Path)?.State;
@@ -187,9 +199,8 @@ public static class PathClaims
         && view.VolumeClaimsOf(node.Id, path.Path)
             .Any(other => other.FormerNode != VolumeClaims.LastNodeOf(view, claim));
 
-    /// <param name="isLost">Whether the claim's node is gone, or no longer has the path.</param>
     /// <param name="hasRejoined">Whether the node has the name of the claim's.</param>
-    private static bool HasData(NodeRecord node, ClaimedPath path, bool isLost, bool hasRejoined)
+    private static bool HasData(NodeRecord node, ClaimedPath path, VolumeClaim claim, bool hasRejoined)
     {
         HostPath? found = node.Description.Inventory.FindPath(path.Path);
         if (found is { IsRemote: true } or { State: HostPathState.Special })
@@ -197,7 +208,7 @@ public static class PathClaims
             return true;
         }
 
-        if (path.Mount.Data != DataUse.Unspecified && !isLost)
+        if ((claim.IsAdoptedPath || path.Mount.Data != DataUse.Unspecified) && !hasRejoined)
         {
             // Files at the same path on another disk are not this data.
             return false;

@@ -43,13 +43,16 @@ internal sealed class SessionInbox
         }
 
         // A description replaces those before it, and the manager takes only so many in a second.
-        while (message?.News is not null && TakeNews() is { } newer) message = newer;
+        while (IsDescription(message) && TakeNews() is { } newer) message = newer;
         return message;
     }
+
+    /// <summary>Each step of a departure has its own effect, so none may be skipped.</summary>
+    private static bool IsDescription(AgentMessage? message) => message?.News is { Departure: NodeDeparture.Unspecified };
 
     private AgentMessage? TakeNews()
     {
         while (_places.Reader.TryPeek(out AgentMessage? filler) && filler is null) _places.Reader.TryRead(out _);
-        return _places.Reader.TryPeek(out AgentMessage? next) && next?.News is not null && _places.Reader.TryRead(out _) ? next : null;
+        return _places.Reader.TryPeek(out AgentMessage? next) && IsDescription(next) && _places.Reader.TryRead(out _) ? next : null;
     }
 }

@@ -9,7 +9,7 @@ internal static class MountDataValidator
     {
         foreach (Mount mount in service.Container.Mounts.Where(static mount => mount.Data != DataUse.Unspecified))
         {
-            if (FindProblem(service, mount) is { } problem)
+            if (FindProblem(service, mount.AsBind()) is { } problem)
             {
                 return ClusterError.Invalid(
                     $"mount at '{mount.Target}' cannot be {MountData.NameOf(mount.Data)}: {problem}"

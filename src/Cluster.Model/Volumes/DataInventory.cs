@@ -88,7 +88,7 @@ public sealed class DataInventory
             node.Description.Os,
             node.Description.Architecture
         );
-        return values.Expand(mount.Source)?.TrimEnd('/');
+        return values.Expand(mount.AsBind().Source)?.TrimEnd('/');
     }
 
     private static bool IsRunning(TaskRecord task) =>
@@ -160,9 +160,9 @@ public sealed class DataInventory
     private IEnumerable<DataPlace> FindPaths(ServiceRecord service)
     {
         foreach (
-            Mount mount in service.Spec.Container.Mounts.Where(static mount =>
-                mount.IsDataPath() && !mount.IsOfOneTask()
-            )
+            Mount mount in service
+                .Spec.Container.Mounts.Select(MountData.AsBind)
+                .Where(static mount => mount.IsDataPath() && !mount.IsOfOneTask())
         )
         {
             foreach ((string path, NodeId id, string nodeName) in LocatePath(service, mount))
@@ -258,7 +258,7 @@ public sealed class DataInventory
     {
         foreach (Mount mount in service.Spec.Container.Mounts.Where(static mount => mount.Data != DataUse.Scratch))
         {
-            if (KindOfUnmanaged(mount) is { } kind)
+            if (KindOfUnmanaged(mount.AsBind()) is { } kind)
             {
                 yield return new DataPlace(kind, mount.Source, default, "", [UserOf(service, mount)]);
             }

@@ -61,12 +61,23 @@ public static class MountData
     public static bool IsAnonymousVolume(this Mount mount) =>
         mount is { Type: MountType.Volume, Source: "", Storage: null };
 
+    /// <summary>Returns a volume with the option <c>o=bind</c> as the bind mount that it is, and any other mount as it is.</summary>
+    public static Mount AsBind(this Mount mount) =>
+        mount.Storage is { IsDirectory: true } storage && HostPaths.IsPath(storage.Device)
+            ? mount with
+            {
+                Type = MountType.Bind,
+                Source = storage.Device,
+                Storage = null,
+            }
+            : mount;
+
     /// <summary>Whether it is a bind mount with data. The key overrides the list of system paths.</summary>
     public static bool IsDataPath(this Mount mount) =>
-        mount switch
+        mount.AsBind() switch
         {
             { Type: not MountType.Bind } or { ReadOnly: true } or { Data: DataUse.Scratch } => false,
-            { Data: DataUse.Unspecified } => !HostPaths.IsSystem(mount.Source),
+            { Data: DataUse.Unspecified } bind => !HostPaths.IsSystem(bind.Source),
             _ => true,
         };
 
@@ -85,6 +96,7 @@ public static class MountData
     /// </summary>
     public static bool HoldsTasks(ServiceSpec service, Mount mount)
     {
+        mount = mount.AsBind();
         if (!mount.IsDataPath() || service.Mode.IsGlobal() || mount.IsOfOneTask() || mount.IsOfEachNode())
         {
             return false;

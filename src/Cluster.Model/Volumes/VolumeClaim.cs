@@ -22,6 +22,9 @@ public sealed record VolumeClaim(VolumeClaimKey Key, NodeId NodeId, ClusterTime 
     /// </summary>
     public long PendingGeneration { get; init; }
 
+    /// <summary>A path has no generations. Once it is adopted, files at that path on other nodes count as older copies.</summary>
+    public bool IsAdoptedPath => Key.IsPath && PendingGeneration > 0;
+
     /// <summary>Whether the cluster was recovered from an older state, so that the data may be elsewhere by now.</summary>
     public bool IsUnconfirmed { get; init; }
 

@@ -63,7 +63,7 @@ public sealed class BackupFailureTests(ITestOutputHelper output)
             --mount "type=bind,source=$PWD/single,target=/single" lab/web:1
 
         # A named volume takes over the data of an anonymous one.
-        cluster service create -q --name forgot --mount target=/data lab/web:1 2>&1 | tee said
+        cluster service create -q --name forgot --mount target=/data --mount type=tmpfs,target=/data/tmp lab/web:1 2>&1 | tee said
         grep -q '/data of service forgot is an anonymous volume' said
         cluster exec forgot sh -c 'echo precious >/data/file'
         cluster service update -q --mount-add source=taken,target=/data forgot
@@ -83,6 +83,11 @@ public sealed class BackupFailureTests(ITestOutputHelper output)
         cluster backup run
         [[ $(cluster backup ls --from "$repository" "${keys[@]}" --secret own --format '{{.Status}}') == complete ]]
         [[ $(statuses) == complete && $(cluster volume backup ls -q rows | wc -l) == 1 ]]
+        cluster service scale bound=0
+        rm -r bound
+        cluster volume backup restore --node m1 "$PWD/bound"
+        cluster service scale bound=1
+        [[ $(cluster exec bound cat /data/file) == saved ]]
 
         head -c 4M /dev/urandom | tee newer >"$(path rows)/file"
         mount -o remount,size=$(($(df --output=used target | tail -n 1) + 1024))k target

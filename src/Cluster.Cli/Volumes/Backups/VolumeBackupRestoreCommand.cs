@@ -25,7 +25,10 @@ internal sealed class VolumeBackupRestoreCommand : VolumeBackupCommand
             "--from"
         )
     {
-        _volume = One("VOLUME", "Volume that was backed up; it does not have to exist");
+        _volume = One(
+            "VOLUME",
+            "Volume that was backed up, or with --node the source of a bind mount; it does not have to exist"
+        );
         _newVolume = Optional("NEW_VOLUME", "Create a new volume with this name, and leave VOLUME unchanged");
         _backup = Text("--backup", "Backup id from 'cluster volume backup ls' (default: the volume's newest backup)");
     }
@@ -39,8 +42,22 @@ internal sealed class VolumeBackupRestoreCommand : VolumeBackupCommand
     {
         string volume = flags.GetRequiredValue(_volume);
         BackupRepository repository = await ReadRepositoryAsync(flags, daemon, secrets, volume, ct);
-        RestoreTarget target = await RestoreTarget.ReadAsync(daemon, volume, ct);
         RepositoryClient client = new(daemon, Context, repository);
+        if (Model.Volumes.HostPaths.IsPath(volume))
+        {
+            if (flags.GetValue(NodeFlag) is null || flags.GetValue(_newVolume) is not null)
+            {
+                throw new CliException(
+                    $"a bind mount returns to its own path: give --node for the node that gets {volume}, and no NEW_VOLUME"
+                );
+            }
+
+            VolumeNode receiver = (await ListNodesAsync(flags, daemon, volume, withSize: false, ct))[0];
+            await new PathRestore(Context, client, receiver, volume.TrimEnd('/')).RunAsync(flags.GetValue(_backup), ct);
+            return;
+        }
+
+        RestoreTarget target = await RestoreTarget.ReadAsync(daemon, volume, ct);
         if (flags.GetValue(_newVolume) is not { } newVolume)
         {
             VolumeNode home = flags.GetValue(NodeFlag) is null

@@ -99,8 +99,9 @@ public sealed class ContainerdRuntimeTests : IDisposable
     {
         await using RpcServer server = await StartAsync(containerd);
         using ContainerdClient client = new(Socket, "test");
+        MountMaker mounts = new(null!, null!, null!, null!, null!) { Anonymous = null!, Takeovers = new("/nonexistent", null!, null!) };
         using ContainerdRuntime runtime = new(
-            client, null!, null!, null!, new TaskCalls(client, time), null!, null!, null!, null!, null!, null!, null!, null!, null!, null!,
+            client, null!, null!, mounts, new TaskCalls(client, time), null!, null!, null!, null!, null!, null!, null!, null!, null!, null!,
             new Cgroups("test", isV2: true), null!, killShim!, Spec.SpecFixture.Host, 1, time, NullLogger<ContainerdRuntime>.Instance)
         {
             RetainedLogs = null!,

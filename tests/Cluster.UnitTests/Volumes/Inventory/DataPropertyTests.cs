@@ -24,6 +24,7 @@ public sealed class DataPropertyTests
             MaxReplicas: 3
         ),
         new("bind", "/bind", "/srv/bind:/bind"),
+        new("named bind", "/optioned", "optioned:/optioned"),
         new("exclusive bind", "/exclusive", Bind("exclusive")),
         new(
             "shared bind",
@@ -144,6 +145,8 @@ public sealed class DataPropertyTests
                 deploy: {replicas: {{replicas}}}
             volumes:
               named:
+              optioned:
+                driver_opts: {type: none, o: bind, device: /srv/optioned}
               shared:
               slot:
                 name: "prod_slot-{{"{{.Task.Slot}}"}}"

@@ -45,6 +45,47 @@ public sealed class MountDataTests
     }
 
     [Fact]
+    public void An_adopted_directory_is_not_replaced_by_its_old_copy()
+    {
+        DeployBound();
+        _scene.Deploy(Bound.Replace("app:1", "app:1, deploy: {replicas: 0}", StringComparison.Ordinal));
+        _scene.Put(_second, "/srv/db", "newer rows");
+        _scene.Control.Do(tx => VolumeAdoption.Adopt(tx, "/srv/db", _second, ""));
+        _scene.Deploy(Bound);
+        Assert.Equal("newer rows", _scene.Read(Assert.Single(_scene.Running("prod_db")), "/data"));
+
+        Drain(_second);
+
+        Assert.Empty(_scene.Running("prod_db"));
+    }
+
+    [Fact]
+    public void A_directory_that_has_vanished_is_not_created_again()
+    {
+        DeployBound();
+        _scene.Disks.Remove((_first, "/srv/db"));
+
+        _scene.Deploy(Bound.Replace("app:1", "app:2", StringComparison.Ordinal));
+
+        Assert.Empty(_scene.Running("prod_db"));
+        Assert.Empty(_scene.Disks);
+    }
+
+    [Fact]
+    public void Warns_that_one_volume_takes_over_one_of_several()
+    {
+        const string Plain =
+            "services: {db: {image: 'postgres:15', deploy: {replicas: 2}}}\nvolumes: {rows: {x-cluster-data: shared}}";
+        _scene.Deploy(Plain);
+
+        IReadOnlyList<string> warnings = _scene.Deploy(
+            Plain.Replace("deploy:", "volumes: ['rows:/image'], deploy:", StringComparison.Ordinal)
+        );
+
+        Assert.Contains("takes over only one", Assert.Single(warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_release_starts_the_task_without_its_directory()
     {
         DeployBound();
@@ -160,6 +201,42 @@ public sealed class MountDataTests
         };
 
         Assert.Contains(reason, ServiceSpecValidator.Validate(spec)?.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Warns_of_a_second_service_on_exclusive_data()
+    {
+        IReadOnlyList<string> warnings = _scene.Deploy(
+            """
+            services:
+              db: {image: app:1, volumes: ["rows:/data"]}
+              repair: {image: app:1, volumes: ["rows:/data"]}
+              report: {image: app:1, volumes: ["rows:/data:ro"]}
+            volumes: {rows: {x-cluster-data: exclusive}}
+            """
+        );
+
+        Assert.StartsWith(
+            "services prod_db and prod_repair both write",
+            Assert.Single(warnings),
+            StringComparison.Ordinal
+        );
+    }
+
+    [Fact]
+    public void A_clone_gets_an_empty_volume_for_a_scratch_directory()
+    {
+        _scene.Deploy(
+            "services: {db: {image: app:1, volumes: [{type: bind, source: /srv/db, target: /data, x-cluster-data: scratch}]}}"
+        );
+
+        new DataOperations(_scene).Clone();
+
+        Assert.StartsWith(
+            "task-",
+            _scene.PlacesOf(Assert.Single(_scene.Running("try_db")))["/data"],
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]

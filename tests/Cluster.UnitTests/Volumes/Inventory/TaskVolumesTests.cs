@@ -66,6 +66,10 @@ public sealed class TaskVolumesTests : IDisposable
         await _store.CreateAsync("rows", Cluster.Agent.Volumes.VolumeSettings.None, CancellationToken.None);
         _takeovers.Plan(TaskOf(3), Named);
 
+        // The runtime creates the mount points of other mounts first.
+        string inner = Directory.CreateDirectory(Path.Combine(_store.PathOf("rows"), "inner")).FullName;
+        await File.WriteAllTextAsync(Path.Combine(inner, "app.conf"), "", CancellationToken.None);
+
         Assert.Contains(
             "stop-first",
             Assert.Throws<RuntimeException>(() => _takeovers.Complete("rows", isRunning: _ => true)).Message,
@@ -75,7 +79,8 @@ public sealed class TaskVolumesTests : IDisposable
 
         string file = Path.Combine(_store.PathOf("rows"), "rows");
         Assert.Equal("precious", await File.ReadAllTextAsync(file, CancellationToken.None));
-        File.Delete(file);
+        Cluster.Containers.Mounts.FileTrees.Delete(inner);
+        Array.ForEach(Directory.GetFiles(_store.PathOf("rows")), File.Delete);
         Assert.False(_takeovers.IsDue(TaskOf(4), Named));
     }
 

@@ -1,0 +1,8 @@
+services:
+  db:
+    image: postgres:15
+    volumes:
+      - rows:/var/lib/postgresql/data
+      - {type: volume, target: /cache, x-cluster-data: scratch}
+volumes:
+  rows: {x-cluster-data: exclusive}

@@ -22,6 +22,11 @@ internal sealed class DrillVolumes(
 
     public async Task RestoreAsync(PendingClone clone, IReadOnlyList<DrillVolume> volumes, CancellationToken ct)
     {
+        foreach (DrillVolume volume in volumes)
+        {
+            RequireData(volume.Saved);
+        }
+
         foreach (IGrouping<Model.Ids.NodeId, DrillVolume> ofNode in volumes.GroupBy(static volume => volume.Node.Id))
         {
             await RequireSpaceAsync(clone, [.. ofNode], ct);
@@ -51,6 +56,18 @@ internal sealed class DrillVolumes(
     {
         VolumeNode node = await FindNodeAsync(clone, volume, ct);
         return node.Found.Services.GetValueOrDefault(clone.NameOf(volume.Saved.Name)) is { Length: > 0 };
+    }
+
+    private void RequireData(SavedVolume volume)
+    {
+        if (DrillSource.FindEarlierData(source.Catalog, source.Backup, source.SnapshotOf(volume)) is { } earlier)
+        {
+            string size = HumanText.DecimalSize(earlier.About.SizeBytes!.Value);
+            throw new CliException(
+                $"{volume.Label} is empty in this backup, but had {size} in that of {HumanText.Minute(earlier.Time)}: "
+                    + "if it may be empty, declare it scratch"
+            );
+        }
     }
 
     private async Task<bool> AreReportedAsync(
@@ -92,13 +109,6 @@ internal sealed class DrillVolumes(
     {
         SavedVolume volume = placed.Saved;
         VolumeBackup snapshot = source.SnapshotOf(volume);
-        if (DrillSource.FindEarlierData(source.Catalog, source.Backup, snapshot) is { } earlier)
-        {
-            throw new CliException(
-                $"it is empty, but had {HumanText.DecimalSize(earlier.About.SizeBytes!.Value)} in the backup of {HumanText.Minute(earlier.Time)}"
-            );
-        }
-
         DownloadProgress meter = new(context, volume.Host, snapshot.About.SizeBytes);
         RepositoryClient client = new(daemon, context, repository);
         await using StagedRestore staged = await client.DownloadAsync(

@@ -221,6 +221,11 @@ internal sealed class ClusterRestore(
             await context.Output.WriteLineAsync($"  {gap}");
         }
 
+        foreach (string note in plan.Notes)
+        {
+            await context.Error.WriteLineAsync($"warning: {note}");
+        }
+
         await AdviseAsync(source, services);
     }
 

@@ -58,6 +58,7 @@ internal sealed class RestorePlan
                 .OrderByDescending(volume => progress.Volumes.Get(volume.Snapshot) is not null)
                 .ThenByDescending(IsClaimed)
                 .ThenBy(static volume => volume.Kind)
+                .ThenByDescending(volume => Nodes.Any(node => node.Spec.Name == volume.Node))
         )
         {
             Place(volume, progress.Volumes.Get(volume.Snapshot));
@@ -188,6 +189,7 @@ internal sealed class RestorePlan
             .FirstOrDefault();
         if (node is not null)
         {
+            CheckCompanions(volume, node);
             _volumes.Add(new VolumePlacement(volume, node.Spec.Name) { Name = _names.Of(volume, node) });
             return;
         }
@@ -204,6 +206,26 @@ internal sealed class RestorePlan
         foreach (string service in volume.Services.Where(name => WantsTasksFor(volume, name)))
         {
             _obstacles[service] = $"{reason}, or scale the service down";
+        }
+    }
+
+    /// <summary>A task needs all its data on one node.</summary>
+    private void CheckCompanions(SavedVolume volume, NodeRecord node)
+    {
+        if (
+            !IsClaimed(volume)
+            || HasCompanion(node, volume)
+            || Nodes.FirstOrDefault(one => HasCompanion(one, volume)) is not { } other
+        )
+        {
+            return;
+        }
+
+        foreach (string service in volume.Services)
+        {
+            _obstacles[service] =
+                $"its {volume.Label} goes to {node.Spec.Name}, because {other.Spec.Name} gets another of that name beside "
+                + "its other data: add nodes with --nodes, or choose others with --map";
         }
     }
 

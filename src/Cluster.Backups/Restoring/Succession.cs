@@ -71,7 +71,7 @@ internal sealed class SuccessorChoice(
     private NodeRecord FindBest(NodeRecord old) =>
         nodes
             .OrderBy(node => CountUnmet(old, node))
-            .ThenBy(node => PredecessorsOf(node).Any(other => HaveNamesakeVolumes(old, other)))
+            .ThenBy(node => PredecessorsOf(node).Sum(other => CountNamesakeVolumes(old, other)))
             .ThenBy(node => node.Spec.Name != old.Spec.Name)
             .ThenBy(node => PredecessorsOf(node).Any(other => HaveConflictingLabels(old, other)))
             .ThenBy(node => PredecessorsOf(node).Count)
@@ -98,8 +98,10 @@ internal sealed class SuccessorChoice(
 
     private IEnumerable<SavedVolume> VolumesOf(NodeRecord old) => _volumes[old.Id.ToString()];
 
-    private bool HaveNamesakeVolumes(NodeRecord one, NodeRecord other) =>
-        VolumesOf(one).IntersectBy(VolumesOf(other).Select(static volume => volume.Name), volume => volume.Name).Any();
+    private int CountNamesakeVolumes(NodeRecord one, NodeRecord other) =>
+        VolumesOf(one)
+            .IntersectBy(VolumesOf(other).Select(static volume => volume.Name), volume => volume.Name)
+            .Count();
 
     private static bool HaveConflictingLabels(NodeRecord one, NodeRecord other) =>
         one.Spec.Labels.Items.Any(label => other.Spec.Labels.Get(label.Key) is { } value && value != label.Value);

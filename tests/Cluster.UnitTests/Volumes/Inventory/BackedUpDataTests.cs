@@ -205,6 +205,30 @@ public sealed class BackedUpDataTests
     }
 
     [Fact]
+    public void A_plan_names_the_service_whose_directory_another_would_take()
+    {
+        _scene.AddNode("b");
+        _scene.Deploy(
+            """
+            services:
+              one: {image: app:1, volumes: ["/srv/same:/same"], deploy: {placement: {constraints: [node.hostname==a]}}}
+              two: {image: app:1, volumes: ["/srv/same:/same"], deploy: {placement: {constraints: [node.hostname==b]}}}
+            """
+        );
+        SavedState state = _commands.Save();
+
+        Cluster.Backups.Restoring.RestorePlan plan = new(
+            state,
+            _commands.Select(state, All),
+            [state.Nodes[0]],
+            new("backup"),
+            state.Services
+        );
+
+        Assert.Equal("prod_two", Assert.Single(plan.Obstacles).Key);
+    }
+
+    [Fact]
     public void A_directory_that_was_saved_empty_does_not_hold_its_service_back()
     {
         _scene.Deploy("services: {db: {image: app:1, volumes: ['/srv/db:/data']}}");

@@ -250,7 +250,10 @@ internal sealed class DataChecks
     {
         VolumeCopy chosen = volume.Move!.Snapshot!;
         ClusterTime asked = _askedAt.GetValueOrDefault(volume.Id);
-        VolumeRecord[] group = [.. state.VolumesOfNode(volume.NodeId).Where(other => !other.Group.IsNone && other.Group == volume.Group)];
+
+        // A volume that no task uses with this one any more may still have the group's id, and fails over on its own.
+        VolumeRecord[] group =
+            [.. state.VolumesOfNode(volume.NodeId).Where(other => other is { Group.IsNone: false, Move: not null } && other.Group == volume.Group)];
         foreach (VolumeHolder holder in before.Holders)
         {
             if (state.GetNode(holder.NodeId) is not { Status.State: not NodeState.Down } node) continue;

@@ -11,7 +11,6 @@ internal sealed class UpgradedVolume(Lab lab, string password)
     private const string FirstLine = "before-the-snapshot";
 
     private readonly List<string> _lines = [];
-    private string _snapshotNode = "";
 
     /// <summary>All hosts of the lab share it.</summary>
     private string Repository => Path.Combine(lab.StateDirectory, "backups");
@@ -22,7 +21,7 @@ internal sealed class UpgradedVolume(Lab lab, string password)
             $"source={Name},target=/data,volume-label=cluster.copies=2,volume-label=cluster.copies.every=10s";
         string[] options = ["--mount", mount, "--constraint", "node.role==worker", "--stop-grace-period", "1s"];
         await RunAsync(["service", "create", "--name", Name, .. options, "lab/web:1"], ct);
-        _snapshotNode = await WaitForReplicationAsync(ct);
+        await WaitForReplicationAsync(ct);
         await AppendAsync(FirstLine, ct);
         await RunAsync(["volume", "snapshot", "create", Name, "released"], ct);
         await AppendAsync("after-the-snapshot", ct);
@@ -39,10 +38,12 @@ internal sealed class UpgradedVolume(Lab lab, string password)
         Assert.Equal(_lines, await ExecAsync("cat /data/lines", ct));
     }
 
+    /// <summary>The release's snapshot has followed the move between two upgraded nodes.</summary>
     public async Task AssertSnapshotRestoresAsync(CancellationToken ct)
     {
-        await RunAsync(["volume", "restore", "--node", _snapshotNode, "--to", "restored", Name, "released"], ct);
-        string file = Path.Combine(lab.HostOf(_snapshotNode).StateDirectory, "volumes/restored/lines");
+        string primary = await WaitForReplicationAsync(ct);
+        await RunAsync(["volume", "restore", "--node", primary, "--to", "restored", Name, "released"], ct);
+        string file = Path.Combine(lab.HostOf(primary).StateDirectory, "volumes/restored/lines");
         Assert.Equal([FirstLine], await File.ReadAllLinesAsync(file, ct));
     }
 

@@ -104,7 +104,8 @@ internal sealed class ViewGroup(WorkDirectory work, VolumePool pool, TimeProvide
         if (place.Root.FindMounts().Except(all.Select(static other => other.Root.Path)).FirstOrDefault() is { } mount)
         {
             throw new IOException(
-                $"another file system is mounted at {mount}, whose files would be missing: give it a bind mount of its own"
+                $"another file system is mounted at {mount}, whose files would be missing: "
+                    + "bind-mount it and the directories beside it, instead of their parent"
             );
         }
     }

@@ -146,8 +146,13 @@ internal sealed class DispatcherSession : IDispatcherSession
             await call.RequestStream.CompleteAsync();
             await client.DrainAsync(ct);
         }
-        catch (Exception e) when (e is RpcException or InvalidOperationException or IOException && !ct.IsCancellationRequested)
+        catch (RpcException e) when (e.StatusCode == StatusCode.OK)
         {
+            // The manager has ended the call because its client has left, which is how every backup releases its snapshots.
+        }
+        catch (Exception e) when (e is RpcException or InvalidOperationException or IOException)
+        {
+            ct.ThrowIfCancellationRequested();
             throw Lost(e);
         }
     }

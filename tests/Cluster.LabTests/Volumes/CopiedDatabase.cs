@@ -25,7 +25,7 @@ internal sealed class CopiedDatabase(Lab lab)
     /// <summary>Whether the write-ahead log is in a second volume.</summary>
     public bool HasLogVolume { get; init; }
 
-    private string[] Volumes => HasLogVolume ? [Name, LogVolume] : [Name];
+    public string[] Volumes => HasLogVolume ? [Name, LogVolume] : [Name];
 
     private string Manager => lab.Managers.First(manager => manager != Broken);
 

@@ -24,6 +24,9 @@ public sealed class VolumeDataTests(TwoMachinesFixture fixture, ITestOutputHelpe
         cluster volume backup create --to "$PWD/repository" --secret password --keep-last 1 --schedule '* * * * *' db
         cluster volume backup create db
         cluster volume move db m1
+        until [[ $(cluster volume snapshot ls --format '{{.Name}} {{.Node}}' db) == 'one m1' ]]; do sleep 0.2; done
+        cluster volume cp --snapshot one db:/ moved
+        diff -r one moved
         cluster volume cp site db:/later
         until cluster service ps --format '{{.Node}} {{.CurrentState}}' backup-db | grep -i '^m1 complete'; do sleep 1; done
         cluster service rm --wait backup-db
@@ -35,7 +38,6 @@ public sealed class VolumeDataTests(TwoMachinesFixture fixture, ITestOutputHelpe
         cluster service rm --wait app
         cluster secret rm password
         cluster volume rm db again
-        cluster volume rm --node w1 db
         [[ -z $(cluster volume ls -q --all-nodes; cluster volume snapshot ls -q) ]]
         rm -r "$PWD"
         """;

@@ -46,7 +46,14 @@ public sealed partial class VolumeFailoverTests(TwoMachinesFixture fixture, ITes
                 Assert.Contains("the final sync is complete", log.Output, StringComparison.Ordinal);
 
                 await lab.RebootAsync(Worker, ct);
-                await database.ExplainsAsync("keeps its old volume in the snapshot", ct);
+                foreach (string volume in database.Volumes)
+                {
+                    await database.ExplainsAsync(
+                        $"volume {volume} has failed over: no writes were lost, because {Worker} completed a final sync "
+                            + "when it shut down; it keeps its old volume in the snapshot",
+                        ct
+                    );
+                }
             },
             hasLogVolume: true
         );

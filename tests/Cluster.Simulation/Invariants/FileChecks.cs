@@ -36,6 +36,25 @@ internal static class FileChecks
     }
 
     /// <summary>
+    /// Whether a task that had completed got its service's new template, which differs only in the revisions of secrets.
+    /// That keeps a one-shot service from running again, and is the only way in which a task's template may change.
+    /// </summary>
+    public static bool KeepsFinished(StoreSnapshot earlier, StoreSnapshot state, TaskRecord before, TaskRecord after)
+    {
+        bool isOfService = state.GetService(after.ServiceId)?.Template == after.Template;
+        TaskTemplate former = WithoutRevisions(earlier.GetTemplate(before.Template)!);
+        TaskTemplate present = WithoutRevisions(state.GetTemplate(after.Template)!);
+        return before.Status.State == TaskState.Complete && isOfService && former == present;
+
+        static TaskTemplate WithoutRevisions(TaskTemplate template) => template with
+        {
+            Id = default,
+            Meta = default,
+            Container = template.Container with { Secrets = [.. template.Container.Secrets.Select(static file => file with { Id = default })] },
+        };
+    }
+
+    /// <summary>
     /// A node is to hold no more than its tasks use while they have not ended. That is read from the rows alone: what managers would make anew has
     /// the same faults as what they tell.
     /// </summary>

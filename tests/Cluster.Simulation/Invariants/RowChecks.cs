@@ -25,7 +25,7 @@ internal sealed class RowChecks(SimulationWorld world)
             {
                 case { Table: Table.Tasks }:
                     TaskRecord task = (TaskRecord)change.Row;
-                    CheckTask(batch, state, (TaskRecord?)change.Before, (TaskRecord?)change.After);
+                    CheckTask(before, batch, state, (TaskRecord?)change.Before, (TaskRecord?)change.After);
                     slots.Add((task.ServiceId, task.Slot));
                     if (!task.NodeId.IsNone) nodes.Add(task.NodeId);
                     break;
@@ -112,7 +112,7 @@ internal sealed class RowChecks(SimulationWorld world)
         }
     }
 
-    private void CheckTask(ChangeBatch batch, StoreSnapshot state, TaskRecord? before, TaskRecord? after)
+    private void CheckTask(StoreSnapshot earlier, ChangeBatch batch, StoreSnapshot state, TaskRecord? before, TaskRecord? after)
     {
         if (after is null)
         {
@@ -148,7 +148,8 @@ internal sealed class RowChecks(SimulationWorld world)
             Breach.TaskMoved,
             $"v{batch.Version}: task {name} moved from node {Short.Of(before.NodeId)} to {Short.Of(after.NodeId)}");
         bool isSame = before.ServiceId == after.ServiceId
-            && (before.Slot, before.SlotNode, before.Template) == (after.Slot, after.SlotNode, after.Template)
+            && (before.Slot, before.SlotNode) == (after.Slot, after.SlotNode)
+            && (before.Template == after.Template || FileChecks.KeepsFinished(earlier, state, before, after))
             && (before.NodeId.IsNone || before.HostPorts == after.HostPorts);
         BreachException.Require(isSame, Breach.TaskMoved, $"v{batch.Version}: task {name} changed its slot, template or ports");
     }

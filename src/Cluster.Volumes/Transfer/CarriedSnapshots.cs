@@ -14,6 +14,9 @@ internal static class CarriedSnapshots
 
     private const int MaxBytes = 1 << 20;
 
+    /// <summary>How the releases up to feature level 3 refuse the request.</summary>
+    private const string OlderRefusal = "'' is not a valid name";
+
     /// <summary>Returns those of this node, newest first. What a failover has left behind stays where its event says.</summary>
     public static List<(Guid Id, string Name)> Of(SnapshotStore shelf) =>
         [
@@ -48,6 +51,14 @@ internal static class CarriedSnapshots
         catch (NotSupportedException)
         {
             throw new InvalidDataException("the other node has too many snapshots");
+        }
+        catch (RuntimeException e) when (e.Message.Contains(OlderRefusal, StringComparison.Ordinal))
+        {
+            throw new RuntimeException(
+                "the other node runs an older version of clusterd, so the snapshots stay where they are",
+                IsTemporary: false,
+                e
+            );
         }
 
         string[] lines = Encoding

@@ -55,6 +55,9 @@ internal sealed class SnapshotNode : ISnapshotSource, IPlaceUsers, IProgress<(lo
     /// <summary>Changes what this node sends, before it is compressed.</summary>
     public Func<byte[], byte[]> Tamper { get; set; } = static bytes => bytes;
 
+    /// <summary>An older version takes the request for the list of snapshots for a name.</summary>
+    public bool ListsSnapshots { get; set; } = true;
+
     /// <summary>Sends the format without checksums, as between this version and an older one.</summary>
     public bool SendsOldFormat { get; set; }
 
@@ -119,7 +122,7 @@ internal sealed class SnapshotNode : ISnapshotSource, IPlaceUsers, IProgress<(lo
     {
         if (snapshot.Length == 0)
         {
-            await Snapshots.SendAsync(volume, snapshot, bases, output, ct);
+            await Snapshots.SendAsync(volume, ListsSnapshots ? snapshot : VolumeSnapshots.Checked(snapshot), bases, output, ct);
             return;
         }
 

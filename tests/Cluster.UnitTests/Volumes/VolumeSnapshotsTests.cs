@@ -181,6 +181,17 @@ public sealed class VolumeSnapshotsTests : IDisposable
     }
 
     [Fact]
+    public async Task Says_that_the_snapshots_stay_on_a_node_of_an_older_version()
+    {
+        _one.ListsSnapshots = false;
+        _other.Snapshots.Source = _one;
+
+        RuntimeException refusal = await Assert.ThrowsAsync<RuntimeException>(() => _other.Snapshots.CarryAsync("db", default, _other, None));
+
+        Assert.Equal("the other node runs an older version of clusterd, so the snapshots stay where they are", refusal.Message);
+    }
+
+    [Fact]
     public async Task Thaws_what_a_crash_has_left_frozen()
     {
         string file = Path.Combine(_one.Root, "cgroup.freeze");

@@ -8,7 +8,10 @@ namespace Cluster.Agent.Volumes;
 /// </summary>
 public interface IDataPlaces
 {
-    /// <summary>Copies the places as they are at one instant, with one pause of all their containers.</summary>
+    /// <summary>
+    /// Copies the places as they are at one instant, with one pause of all their containers. A path below another one gets
+    /// no view of its own, and the other one fails unless it has the files of both.
+    /// </summary>
     Task<IPlaceViews> ViewAsync(IReadOnlyList<string> places, CancellationToken ct);
 
     /// <summary>Returns the size of the files of each place that has files on this node.</summary>

@@ -47,7 +47,9 @@ internal sealed class GroupBackup(
         foreach (IGrouping<string, SelectedVolume> ofNode in _byNode.Where(ofNode => TakesViews(ofNode.Key)))
         {
             V1.NodeVolumes node = new() { NodeId = ofNode.Key, NodeName = ofNode.First().Volume.Node };
-            IEnumerable<string> places = ofNode.Select(static place => place.Volume.Name).Distinct();
+            IEnumerable<string> places = ofNode
+                .SelectMany(static place => place.Parts.Prepend(place.Volume.Name))
+                .Distinct();
             _views[ofNode.Key] = new NodeViews(new VolumeNode(daemon, node, IsHere: false), places, context.Time);
         }
 

@@ -15,6 +15,9 @@ internal sealed record SelectedVolume(SavedVolume Volume, string? Obstacle, bool
 {
     /// <summary>Whether it is a volume of which each snapshot is a full copy.</summary>
     public bool IsUnprepared { get; init; }
+
+    /// <summary>The sources of the bind mounts that are saved with this one, because they are below it.</summary>
+    public IReadOnlyList<string> Parts { get; init; } = [];
 }
 
 /// <summary>Takes the places that a schedule covers from the inventory, and finds out which cannot be saved now.</summary>
@@ -64,7 +67,8 @@ internal sealed class VolumeSelection(SavedState state, BackupScope scope, IRead
             .Where(static claim => claim.Problem.Length > 0)
             .ToLookup(static claim => (claim.NodeId, claim.Volume), static claim => claim.Problem);
         List<SelectedVolume> selected = [];
-        foreach (DataPlace place in MergeNested([.. _data.Places.Where(place => scope.Includes(_data, place))]))
+        DataPlace[] included = [.. _data.Places.Where(place => scope.Includes(_data, place))];
+        foreach ((DataPlace place, string[] parts) in MergeNested(included))
         {
             SavedVolume volume = SavedVolume.Of(place);
             V1.NodeVolumes? answer = listed.FirstOrDefault(one => one.NodeId == volume.NodeId);
@@ -80,6 +84,7 @@ internal sealed class VolumeSelection(SavedState state, BackupScope scope, IRead
                 new SelectedVolume(volume, obstacle, hasNamesake)
                 {
                     IsUnprepared = place.Kind == PlaceKind.Volume && answer?.Unprepared.Contains(volume.Name) == true,
+                    Parts = parts,
                 }
             );
         }
@@ -87,8 +92,8 @@ internal sealed class VolumeSelection(SavedState state, BackupScope scope, IRead
         return selected;
     }
 
-    /// <summary>A path below another one is saved as part of that.</summary>
-    private static IEnumerable<DataPlace> MergeNested(DataPlace[] places)
+    /// <summary>A path below another one is saved as part of that. Only its node can confirm that its files are there.</summary>
+    private static IEnumerable<(DataPlace Place, string[] Parts)> MergeNested(DataPlace[] places)
     {
         ILookup<Model.Ids.NodeId, DataPlace> paths = places
             .Where(static place => place.Kind == PlaceKind.Path)
@@ -97,19 +102,16 @@ internal sealed class VolumeSelection(SavedState state, BackupScope scope, IRead
         {
             if (place.Kind != PlaceKind.Path)
             {
-                yield return place;
+                yield return (place, []);
             }
             else if (
                 !paths[place.NodeId]
                     .Any(outer => outer.Name != place.Name && HostPaths.Contains(outer.Name, place.Name))
             )
             {
-                IEnumerable<DataPlace> parts = paths[place.NodeId]
-                    .Where(inner => HostPaths.Contains(place.Name, inner.Name));
-                yield return place with
-                {
-                    Users = [.. parts.SelectMany(static part => part.Users)],
-                };
+                DataPlace[] all = [.. paths[place.NodeId].Where(inner => HostPaths.Contains(place.Name, inner.Name))];
+                DataPlace merged = place with { Users = [.. all.SelectMany(static part => part.Users)] };
+                yield return (merged, [.. all.Select(static part => part.Name).Except([place.Name])]);
             }
         }
     }

@@ -23,19 +23,19 @@ internal sealed class ViewGroup(WorkDirectory work, VolumePool pool, TimeProvide
     public void Open(IReadOnlyList<string> names, PlaceFinder finder)
     {
         Directory.CreateDirectory(Root);
-        Dictionary<string, DataPlace> places = new(StringComparer.Ordinal);
+        string[] paths = [.. names.Where(static name => Path.IsPathRooted(name))];
         foreach (string name in names.Distinct())
         {
-            Try(name, () =>
-                places[name] = finder.Find(name) ?? throw new IOException("it does not exist on this node")
-            );
-        }
+            if (paths.Any(outer => IsBelow(name, outer)))
+            {
+                _results[name] = new PlaceView(name) { Error = $"{name} is part of a directory above it" };
+                continue;
+            }
 
-        foreach ((string name, DataPlace place) in places)
-        {
             Try(name, () =>
             {
-                RequireComplete(place, places.Values);
+                DataPlace place = finder.Find(name) ?? throw new IOException("it does not exist on this node");
+                RequireComplete(place, paths.Where(inner => IsBelow(inner, name)));
                 _drafts[name] = new ViewDraft(place, Path.Combine(Root, $"{_drafts.Count}"), pool, time);
             });
         }
@@ -86,8 +86,13 @@ internal sealed class ViewGroup(WorkDirectory work, VolumePool pool, TimeProvide
                 return true;
             }));
 
-    /// <summary>A container sees the mounts below a bind source, but a capture stays on one file system.</summary>
-    private void RequireComplete(DataPlace place, IEnumerable<DataPlace> all)
+    private static bool IsBelow(string inner, string outer) =>
+        HostPath.Contains(outer, inner) && !HostPath.Contains(inner, outer);
+
+    /// <summary>A container sees the mounts and links below a bind source, but a capture follows neither.</summary>
+    /// <param name="place">What the view is to show.</param>
+    /// <param name="parts">The requested paths below it, whose files the view must have too.</param>
+    private void RequireComplete(DataPlace place, IEnumerable<string> parts)
     {
         if (!place.IsHostPath)
         {
@@ -101,12 +106,25 @@ internal sealed class ViewGroup(WorkDirectory work, VolumePool pool, TimeProvide
             );
         }
 
-        if (place.Root.FindMounts().Except(all.Select(static other => other.Root.Path)).FirstOrDefault() is { } mount)
+        if (place.Root.FindMounts().Find(mount => mount != place.Root.Path) is { } below)
         {
             throw new IOException(
-                $"another file system is mounted at {mount}, whose files would be missing: "
+                $"another file system is mounted at {below}, whose files would be missing: "
                     + "bind-mount it and the directories beside it, instead of their parent"
             );
+        }
+
+        foreach (string part in parts)
+        {
+            HostPath found = HostPath.Find(part)
+                ?? throw new IOException($"the bind source {part} does not exist on this node");
+            if (!HostPath.Contains(place.Root.Path, found.Path))
+            {
+                throw new IOException(
+                    $"the bind source {part} leads through a link to {found.Path}, whose files would be missing: "
+                        + "use that path as the source"
+                );
+            }
         }
     }
 

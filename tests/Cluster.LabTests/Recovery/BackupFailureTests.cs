@@ -78,7 +78,14 @@ public sealed class BackupFailureTests(ITestOutputHelper output)
         fails 'bind mount .*/bound of m1' cluster backup run
         [[ ! -e bound ]]
         mv moved bound
+
+        # The source is inside another bind mount, but its files are not.
+        mkdir disk; ln -s "$PWD/disk" bound/linked
+        cluster service create -q --name linked --mount "type=bind,source=$PWD/bound/linked,target=/data" lab/web:1
+        fails 'bound/linked leads through a link to .*/disk' cluster backup run
+        rm bound/linked; mkdir bound/linked
         cluster backup run
+        cluster service rm --wait linked
         head -c 4M /dev/urandom | tee rows >"$(path rows)/file"
         cluster backup run
         [[ $(cluster backup ls --from "$repository" "${keys[@]}" --secret own --format '{{.Status}}') == complete ]]

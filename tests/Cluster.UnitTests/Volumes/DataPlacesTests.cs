@@ -83,6 +83,27 @@ public sealed class DataPlacesTests : IDisposable
         );
     }
 
+    [Theory]
+    [InlineData("mkdir site/db; echo rows >site/db/file", "")]
+    [InlineData("mkdir site/real; echo rows >site/real/file; ln -s real site/db", "")]
+    [InlineData("mkdir disk; echo rows >disk/file; ln -s ../disk site/db", "/site/db leads through a link to ")]
+    [InlineData("true", "/site/db does not exist on this node")]
+    public async Task A_view_has_the_files_of_the_paths_below_it_or_fails(string script, string error)
+    {
+        _node.Run($"mkdir site; {script}", _host);
+
+        await using IPlaceViews held = await Places.ViewAsync([$"{_host}/site", $"{_host}/site/db"], None);
+
+        PlaceView site = held.Views[0];
+        Assert.Contains(error, site.Error, StringComparison.Ordinal);
+        Assert.Equal(error.Length == 0, site.Error.Length == 0);
+        Assert.Equal("", held.Views[1].Path);
+        if (error.Length == 0)
+        {
+            Assert.Equal("rows\n", _node.Run("cat db/file", site.Path));
+        }
+    }
+
     [Fact]
     public async Task Delivers_a_directory_and_keeps_each_former_one()
     {

@@ -172,6 +172,9 @@ internal sealed partial class ManagerEventLoop : IEventLoopHost, IDisposable
                 }
 
                 await Task.WhenAny(moved, Task.Delay(ReadRetryDelay, _timeProvider, giveUp.Token));
+
+                // Without a leader, Raft may refuse on this thread, and then nothing above looks at the token.
+                giveUp.Token.ThrowIfCancellationRequested();
             }
         }
         catch (OperationCanceledException) when (!ct.IsCancellationRequested)

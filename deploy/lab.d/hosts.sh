@@ -67,6 +67,18 @@ record_process='echo "$$ $(sed "s/.*) //" /proc/$$/stat | cut -d" " -f20)" >"$1.
 mount_own_directory='findmnt -rno TARGET | grep -E "^/(run/netns|run/cluster-lab|var/lib/cluster-lab)/" | grep -v "/$1[-/]" | sort -r |
     xargs -r umount --lazy 2>/dev/null; mkdir -p "$2" && mount --bind "$2" "$3" && shift 3 && exec "$@"'
 
+# Sets $apart to the start of the daemon's command line. It must share its mounts with a containerd or shim that still runs.
+choose_mount_namespace() {
+    local pid
+    for pid in $(node_processes); do
+        if grep -qs '^containerd' "/proc/$pid/comm"; then
+            apart=(nsenter --mount="/proc/$pid/ns/mnt" --)
+            return
+        fi
+    done
+    apart=(unshare --mount --propagation private sh -c "$mount_own_directory" - "$lab" "$lab_state/$node.own" "$(<"$lab_state/own-dir")")
+}
+
 # Starts the current node's clusterd in a session of its own and waits until it answers.
 start_clusterd() {
     # One that is there may be about to end: killed a moment ago, and not out of memory yet.
@@ -80,8 +92,7 @@ start_clusterd() {
         [[ ! -e $lab_state/election ]] || election=$(<"$lab_state/election")
         [[ ! -e $lab_state/fast-path ]] || fast_path=yes
         [[ ! -e $lab_state/git-webhooks ]] || webhooks=0.0.0.0:2380
-        [[ ! -e $lab_state/own-dir ]] ||
-            apart=(unshare --mount --propagation private sh -c "$mount_own_directory" - "$lab" "$lab_state/$node.own" "$(<"$lab_state/own-dir")")
+        [[ ! -e $lab_state/own-dir ]] || choose_mount_namespace
         # shellcheck disable=SC2016 # expanded by the inner shell
         with_standard_files on_node setsid -f bash -c "$record_process"'; exec "$@"' - "$node_pid_file" "${apart[@]}" \
             clusterd --state-dir "$node_state" --run-dir "$node_run" --container-namespace "$container_namespace" --metrics-addr 0.0.0.0:2378 \

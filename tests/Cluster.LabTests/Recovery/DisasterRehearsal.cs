@@ -209,6 +209,10 @@ internal sealed class DisasterRehearsal(ITestOutputHelper output, string name, s
         await lab.KillAllAsync("m1", ct);
         await StartRepositoryAsync(lab, ct);
         await Task.WhenAll(lab.Workers.Select(host => TypeAsync(lab, host, "cluster node leave --force", ct)));
+
+        // The new daemon must share the host's own directory with the containerd that has outlived the old one.
+        await lab.KillDaemonAsync("w2", ct);
+        await lab.StartAsync("w2", ct);
         string flags = $" --advertise-addr {Lab.AddressOf("w1")} --map m2=w2";
         string[] commands = [.. CommandsUnder("## Restore").Select(command => command + flags)];
         Assert.Equal(2, commands.Length);

@@ -33,6 +33,46 @@ internal sealed class ContainerPlaceUsers(EngineParts parts) : IPlaceUsers
             ).Length > 0;
     }
 
+    public async Task<IReadOnlyList<string>> FindReplacedAsync(IReadOnlyList<string> sources, CancellationToken ct)
+    {
+        if (sources.Count == 0)
+        {
+            return [];
+        }
+
+        IReadOnlyList<Container> containers = await ListAsync(ct);
+        return await BlockingWork.RunAsync(() =>
+        {
+            ILookup<string, Bind> writers = BindsOf(containers)
+                .Where(static bind => bind.IsWritable)
+                .ToLookup(static bind => bind.GivenSource.TrimEnd('/'));
+            return sources
+                .Where(source => writers[source.TrimEnd('/')].Any(bind => IsReplaced(bind, RootsOf(bind.Container))))
+                .ToArray();
+        });
+    }
+
+    /// <summary>
+    /// A mount stays with its directory when that is renamed, or a link or another mount takes its place. Editors replace
+    /// single files all the time, so such a file counts only if the container has written to the old one since.
+    /// </summary>
+    /// <param name="bind">A mount of a container.</param>
+    /// <param name="roots">The root directories of its processes, of which some may have changed theirs.</param>
+    internal static bool IsReplaced(Bind bind, IEnumerable<string> roots)
+    {
+        if (FindReachable(bind.GivenSource) is not { } present)
+        {
+            return false;
+        }
+
+        IEnumerable<HostPath> seen = roots.Select(root => FindReachable(bind.Target, root)).OfType<HostPath>();
+        return !seen.Any(present.IsSameInode)
+            && seen.Any(old => old.IsDirectory || IsLater(old.Status.Modified, present.Status.Changed));
+
+        static bool IsLater(FileTime one, FileTime other) =>
+            (one.Seconds, one.Nanoseconds).CompareTo((other.Seconds, other.Nanoseconds)) > 0;
+    }
+
     /// <summary>Returns the containers with a writable bind mount of the path, or of one above or below it.</summary>
     internal static IEnumerable<string> WritersOf(string path, IEnumerable<Bind> binds) =>
         binds
@@ -52,7 +92,9 @@ internal sealed class ContainerPlaceUsers(EngineParts parts) : IPlaceUsers
                 bool isBind = options.Contains("rbind") || options.Contains("bind");
                 if (isBind && mount.GetProperty("source").GetString() is { } source)
                 {
-                    binds.Add(new Bind(container.Id, Resolve(source), IsWritable: !options.Contains("ro")));
+                    string target = mount.GetProperty("destination").GetString() ?? "";
+                    string resolved = FindReachable(source)?.Path ?? source;
+                    binds.Add(new Bind(container.Id, source, resolved, target, IsWritable: !options.Contains("ro")));
                 }
             }
         }
@@ -65,16 +107,30 @@ internal sealed class ContainerPlaceUsers(EngineParts parts) : IPlaceUsers
             ? [.. list.EnumerateArray()]
             : [];
 
-    /// <summary>A broken mount of one container must not fail the snapshots of others.</summary>
-    private static string Resolve(string source)
+    /// <summary>A broken mount of one container, or a process that has ended, must not fail the snapshots of others.</summary>
+    private static HostPath? FindReachable(string path, string root = "/")
     {
         try
         {
-            return HostPath.Find(source)?.Path ?? source;
+            return HostPath.Find(path, root);
         }
         catch (IOException)
         {
-            return source;
+            return null;
+        }
+    }
+
+    private string[] RootsOf(string container)
+    {
+        try
+        {
+            return TaskId.TryParse(container, out TaskId task)
+                ? [.. parts.Cgroups.Processes(task).Select(static pid => $"/proc/{pid}/root")]
+                : [];
+        }
+        catch (IOException) when (parts.Cgroups.FreezerOf(container) is null)
+        {
+            return [];
         }
     }
 
@@ -94,5 +150,6 @@ internal sealed class ContainerPlaceUsers(EngineParts parts) : IPlaceUsers
         }
     }
 
-    internal sealed record Bind(string Container, string Source, bool IsWritable);
+    /// <summary>A bind mount. <c>Source</c> is <c>GivenSource</c> with the links resolved as they are now.</summary>
+    internal sealed record Bind(string Container, string GivenSource, string Source, string Target, bool IsWritable);
 }

@@ -103,7 +103,8 @@ internal sealed class DataPlaces(
 
     private async Task<bool> FillAsync(ViewGroup group, IReadOnlyList<string> places, CancellationToken ct)
     {
-        await BlockingWork.RunAsync(() => group.Open(places, new PlaceFinder(store)));
+        IReadOnlyList<string> replaced = await users.FindReplacedAsync([.. places.Where(Path.IsPathRooted)], ct);
+        await BlockingWork.RunAsync(() => group.Open(places, new PlaceFinder(store), replaced));
 
         // A backup has no other way to a consistent copy, so it may pause for as long as the freezer allows.
         await snapshots.CaptureAsync(group.Members, GroupCapture.LongestPause, ct);

@@ -12,9 +12,11 @@ internal sealed record HostPath(string Path, InodeStatus Status)
     public bool IsFile => (Status.Mode & TreeEntry.TypeMask) == TreeEntry.FileType;
 
     /// <summary>Returns null if nothing is at the absolute path.</summary>
-    public static HostPath? Find(string path)
+    /// <param name="path">An absolute path.</param>
+    /// <param name="rootDirectory">Where the path and absolute links start.</param>
+    public static HostPath? Find(string path, string rootDirectory = "/")
     {
-        using SafeFileHandle root = Interop.OpenDirectoryPath("/");
+        using SafeFileHandle root = Interop.OpenDirectoryPath(rootDirectory);
         using SafeFileHandle? found = Interop.OpenInRoot(root, path, Interop.OpenPath);
         if (found is null || Interop.InodeOf(found, "") is not { } status)
         {

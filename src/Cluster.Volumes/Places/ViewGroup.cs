@@ -20,7 +20,10 @@ internal sealed class ViewGroup(WorkDirectory work, VolumePool pool, TimeProvide
     private string Root => Path.Combine(work.Path, "views");
 
     /// <summary>Finds the places, and prepares their captures. Blocks on the disk.</summary>
-    public void Open(IReadOnlyList<string> names, PlaceFinder finder)
+    /// <param name="names">The requested places.</param>
+    /// <param name="finder">Finds them.</param>
+    /// <param name="replaced">The paths among them that no longer have what a container writes to.</param>
+    public void Open(IReadOnlyList<string> names, PlaceFinder finder, IReadOnlyList<string> replaced)
     {
         Directory.CreateDirectory(Root);
         string[] paths = [.. names.Where(static name => Path.IsPathRooted(name))];
@@ -36,6 +39,14 @@ internal sealed class ViewGroup(WorkDirectory work, VolumePool pool, TimeProvide
             {
                 DataPlace place = finder.Find(name) ?? throw new IOException("it does not exist on this node");
                 RequireComplete(place, paths.Where(inner => IsBelow(inner, name)));
+                if (replaced.FirstOrDefault(path => HostPath.Contains(name, path)) is { } stale)
+                {
+                    throw new IOException(
+                        $"a running task still writes to what was at {stale} when it started: "
+                            + "put that back, or restart the task with 'cluster service update --force'"
+                    );
+                }
+
                 _drafts[name] = new ViewDraft(place, Path.Combine(Root, $"{_drafts.Count}"), pool, time);
             });
         }

@@ -10,4 +10,7 @@ internal interface IPlaceUsers
 
     /// <summary>Whether a running container has mounted the path, or something below it.</summary>
     Task<bool> IsMountedAsync(string path, CancellationToken ct);
+
+    /// <summary>Returns the bind sources whose running containers write to something that is no longer there.</summary>
+    Task<IReadOnlyList<string>> FindReplacedAsync(IReadOnlyList<string> sources, CancellationToken ct);
 }

@@ -173,10 +173,33 @@ public sealed class DataPlacesTests : IDisposable
                 Spec = new()
                 {
                     Value = ByteString.CopyFromUtf8(
-                        $$"""{"mounts":[{"source":"{{source}}","options":["rbind","{{mode}}"]}]}"""
+                        $$"""{"mounts":[{"destination":"/data","source":"{{source}}","options":["rbind","{{mode}}"]}]}"""
                     ),
                 },
             };
+    }
+
+    [Theory]
+    [InlineData("ln -s root/data source", "root", false)]
+    [InlineData("ln -s root/data source", "ended jail root", false)]
+    [InlineData("mkdir source", "root", true)]
+    [InlineData("ln -s jail/data source", "ended root", true)]
+    [InlineData("mkdir source", "ended", false)]
+    [InlineData("rmdir root/data; touch root/data source", "root", false)]
+    [InlineData("rmdir root/data; touch source; touch -d tomorrow root/data", "root", true)]
+    public void A_source_is_replaced_if_the_processes_write_only_to_something_else(
+        string script,
+        string roots,
+        bool expected
+    )
+    {
+        _node.Run($"mkdir -p root/data jail/data; {script}", _host);
+        ContainerPlaceUsers.Bind bind = new("task", $"{_host}/source", "", "/data", IsWritable: true);
+
+        Assert.Equal(
+            expected,
+            ContainerPlaceUsers.IsReplaced(bind, roots.Split(' ').Select(root => $"{_host}/{root}"))
+        );
     }
 
     private async Task<string?> DeliverAsync(string script, string path, bool isFile = false)

@@ -140,6 +140,9 @@ internal sealed class SnapshotNode : ISnapshotSource, IPlaceUsers, IProgress<(lo
 
     public Task<bool> IsMountedAsync(string path, CancellationToken ct) => Task.FromResult(Running.Count > 0);
 
+    public Task<IReadOnlyList<string>> FindReplacedAsync(IReadOnlyList<string> sources, CancellationToken ct) =>
+        Task.FromResult<IReadOnlyList<string>>([]);
+
     public void Report((long Done, long Total) value) => Fetched = value.Done;
 
     public void Dispose()

@@ -128,6 +128,10 @@ internal sealed partial class VolumeStore(string directory) : IDisposable
     private void MakeWayFor(string name)
     {
         RequireReachable(name);
+        if (StoredNameOf(name) != name)
+            throw new RuntimeException(
+                $"volume {name} belongs to a task: copy its files with 'cluster volume cp' or 'cluster volume save'",
+                IsTemporary: false);
         _identities.NoteAbsence(name);
         if (IsLostLink(PathOf(name))) File.Delete(PathOf(name));
     }
@@ -197,6 +201,10 @@ internal sealed partial class VolumeStore(string directory) : IDisposable
     /// <summary>Returns the anonymous volumes of tasks.</summary>
     public IEnumerable<DirectoryInfo> OfTasks() => !Directory.Exists(directory) ? []
         : new DirectoryInfo(directory).EnumerateDirectories(AnonymousPrefix + "*").OrderBy(volume => volume.Name, StringComparer.Ordinal);
+
+    /// <summary>Returns the directory name of a volume, which differs from what users see while a task owns it.</summary>
+    public string StoredNameOf(string name) => !AnonymousVolume.IsGenerated(name) || Has(name) ? name
+        : OfTasks().FirstOrDefault(volume => AnonymousVolume.NameOf(volume.Name) == name)?.Name ?? name;
 
     /// <summary>
     /// Returns the volumes that services can use, sorted by name, and whether each is backed by external storage.

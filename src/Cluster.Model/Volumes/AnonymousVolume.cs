@@ -21,5 +21,8 @@ public static class AnonymousVolume
     /// <param name="id">An id unique to this volume.</param>
     public static string NameOf(string id) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(id)));
 
+    /// <summary>Whether the name has the form that <see cref="NameOf"/> gives.</summary>
+    public static bool IsGenerated(string name) => name.Length == 2 * SHA256.HashSizeInBytes && name.All(char.IsAsciiHexDigitLower);
+
     public static bool Is(Labels labels) => labels.Get(Label) is not null;
 }

@@ -49,7 +49,11 @@ internal sealed partial class VolumeSnapshots
         GuardAsync($"save volume {volume}", async () =>
         {
             if (snapshot is not null) await RequireSoundAsync(volume, snapshot, "/", ct);
-            bool isLive = snapshot is null && (await RunningAsync(Checked(volume), ct)).Count == 0;
+            string stored = store.StoredNameOf(Checked(volume));
+            bool isLive = snapshot is null && (await RunningAsync(stored, ct)).Count == 0;
+            if (snapshot is null && !isLive && stored != volume)
+                throw new RuntimeException(
+                    $"volume {volume} is anonymous and in use: stop its task first, or use 'cluster volume cp'", IsTemporary: false);
             return await WithTreeAsync(volume, snapshot, isLive, tree => RunTarAsync(
                 ["--create", "--format=posix", "--sparse", "--one-file-system", $"--directory={tree}", .. TarOptions,
                     "."],
@@ -169,8 +173,9 @@ internal sealed partial class VolumeSnapshots
     {
         if (isLive)
         {
-            using IDisposable held = store.Hold([Checked(volume)]);
-            await work(PathOf(volume));
+            string stored = store.StoredNameOf(Checked(volume));
+            using IDisposable held = store.Hold([stored]);
+            await work(PathOf(stored));
             return true;
         }
 

@@ -16,6 +16,7 @@ public sealed class DataInventory
     private readonly ILookup<string, VolumeClaim> _claims;
     private readonly ILookup<ServiceId, TaskRecord> _tasks;
     private readonly HashSet<string> _shares;
+    private readonly Lazy<ILookup<string, TaskData>> _taskData;
 
     /// <param name="services">Those whose data is wanted. A name may occur twice, with a present and a planned spec.</param>
     /// <param name="claims">At least those of the services.</param>
@@ -35,8 +36,18 @@ public sealed class DataInventory
         _claims = claims.Where(static claim => !claim.NodeId.IsNone).ToLookup(static claim => claim.Key.Volume);
         _tasks = tasks.Where(task => _nodes.ContainsKey(task.NodeId)).ToLookup(static task => task.ServiceId);
         _shares = [.. _nodes.Values.SelectMany(static node => node.Description.Inventory.ShareNames)];
+        _taskData = new(() =>
+            _nodes
+                .Values.SelectMany(static node => node.Description.Inventory.TaskData)
+                .ToLookup(static data => data.Service)
+        );
         IEnumerable<DataPlace> others = owners
-            .SelectMany(service => FindPaths(service).Concat(FindTaskData(service)).Concat(FindUnmanaged(service)))
+            .SelectMany(service =>
+                FindPaths(service)
+                    .Concat(FindTaskData(service))
+                    .Concat(FindStoppedData(service))
+                    .Concat(FindUnmanaged(service))
+            )
             .GroupBy(static place =>
                 (place.Kind, place.Name, place.NodeId, place.Name.Length == 0 ? place.Users[0] : null)
             )
@@ -252,6 +263,21 @@ public sealed class DataInventory
                 );
             }
         }
+    }
+
+    /// <summary>The anonymous volumes of a service that is scaled to 0 are still on its nodes, for a named volume to take over.</summary>
+    private IEnumerable<DataPlace> FindStoppedData(ServiceRecord service)
+    {
+        if (service.Spec is not { Mode: ServiceMode.Replicated, Replicas: 0 })
+        {
+            return [];
+        }
+
+        return from data in _taskData.Value[service.Spec.Name]
+            where data.Kind != TaskDataKind.Layer
+            where MountAt(service.Spec, data.Target) is null or { Source: "", Data: DataUse.Unspecified }
+            let user = new PlaceUser(service.Spec.Name, data.Target, IsReadOnly: false)
+            select new DataPlace(PlaceKind.OfOneTask, "", default, "", [user]);
     }
 
     private IEnumerable<DataPlace> FindUnmanaged(ServiceRecord service)

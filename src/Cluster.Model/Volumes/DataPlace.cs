@@ -58,7 +58,7 @@ public enum PlaceKind
     /// <summary>The anonymous volume of a running task, from the spec or from an image's <c>VOLUME</c>.</summary>
     Anonymous,
 
-    /// <summary>A volume or path with the task's id in its name, which no later task gets.</summary>
+    /// <summary>What no later task gets: a source with the task's id in its name, or a stopped service's anonymous volume.</summary>
     OfOneTask,
 
     /// <summary>A volume with options, or a path on a network file system.</summary>

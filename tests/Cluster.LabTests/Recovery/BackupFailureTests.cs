@@ -65,6 +65,21 @@ public sealed class BackupFailureTests(ITestOutputHelper output)
         # A named volume takes over the data of an anonymous one.
         cluster service create -q --name forgot --mount target=/data --mount type=tmpfs,target=/data/tmp lab/web:1 2>&1 | tee said
         grep -q '/data of service forgot is an anonymous volume' said
+        cluster exec forgot sh -c 'echo earlier >/data/file'
+        earlier=$(cluster volume ls | awk '/ forgot/ { print $1 }')
+        fails 'anonymous and in use' cluster volume save -o earlier.tar "$earlier"
+        cluster service update -q --force forgot
+        cluster volume cp "$earlier:/file" rescued; grep -x earlier rescued
+        [[ $(cluster volume save "$earlier" | tar -xO ./file) == earlier ]]
+        fails 'belongs to a task' cluster run --rm -v "$earlier:/old" --entrypoint true lab/web:1
+        cluster exec forgot sh -c 'echo precious >/data/file'
+        cluster service scale forgot=0
+        cluster backup run | grep 'Left out.*/data of service forgot'
+        cluster service update -q --replicas 1 --mount-add source=taken,target=/data forgot
+        [[ $(cluster exec forgot cat /data/file) == precious ]]
+        cluster service rm --wait forgot
+        cluster volume rm taken
+        cluster service create -q --name forgot --mount target=/data --mount type=tmpfs,target=/data/tmp lab/web:1
         cluster exec forgot sh -c 'echo precious >/data/file'
         cluster service update -q --mount-add source=taken,target=/data forgot
         [[ $(cluster exec forgot cat /data/file) == precious ]]
@@ -77,6 +92,9 @@ public sealed class BackupFailureTests(ITestOutputHelper output)
         mv bound moved
         fails 'bind mount .*/bound of m1' cluster backup run
         [[ ! -e bound ]]
+        mkdir bound
+        fails 'still writes to what was at .*/bound when' cluster backup run
+        rmdir bound
         mv moved bound
 
         # The source is inside another bind mount, but its files are not.
@@ -84,6 +102,8 @@ public sealed class BackupFailureTests(ITestOutputHelper output)
         cluster service create -q --name linked --mount "type=bind,source=$PWD/bound/linked,target=/data" lab/web:1
         fails 'bound/linked leads through a link to .*/disk' cluster backup run
         rm bound/linked; mkdir bound/linked
+        fails 'still writes to what was at .*/bound/linked' cluster backup run
+        cluster service update -q --force linked
         cluster backup run
         cluster service rm --wait linked
         head -c 4M /dev/urandom | tee rows >"$(path rows)/file"

@@ -49,7 +49,7 @@ internal static class ReportedVolumes
         if (node.IdentifiesVolumes)
         {
             // Nodes do not report anonymous volumes, which a service can nevertheless mount by name.
-            bool mayBeAnonymous = volume.Name.Length == 64 && volume.Name.All(char.IsAsciiHexDigitLower);
+            bool mayBeAnonymous = AnonymousVolume.IsGenerated(volume.Name);
             return !node.Inventory.IsIncomplete && !(mayBeAnonymous && volume.Identity.IsNone);
         }
 

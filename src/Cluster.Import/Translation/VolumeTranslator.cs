@@ -11,8 +11,6 @@ namespace Cluster.Import.Translation;
 /// <param name="stack">Null for a service outside any stack.</param>
 internal sealed class VolumeTranslator(string? stack, DockerObjects docker)
 {
-    private const int AnonymousNameLength = 64;
-
     private readonly ILookup<string, JsonObject> _existing = docker.Volumes.ToLookup(static volume =>
         volume.TextAt("Name")
     );
@@ -21,8 +19,7 @@ internal sealed class VolumeTranslator(string? stack, DockerObjects docker)
     public IEnumerable<TranslatedVolume> ToCopy => _bySource.Values;
 
     /// <summary>Docker labels anonymous volumes only since version 23.</summary>
-    public static bool IsAnonymous(string name) =>
-        name.Length == AnonymousNameLength && name.All(char.IsAsciiHexDigitLower);
+    public static bool IsAnonymous(string name) => AnonymousVolume.IsGenerated(name);
 
     public static bool IsSamePath(string one, string other) => SlashPath.Clean(one) == SlashPath.Clean(other);
 

@@ -67,14 +67,14 @@ public sealed partial class MountedSockets(ContainerEngine engine, TimeProvider 
 
     private async Task RemountAsync(Container container, CancellationToken ct)
     {
-        if (!TaskId.TryParse(container.Id, out TaskId taskId) || container.Spec is null)
+        if (!TaskId.TryParse(container.Id, out TaskId taskId))
         {
             return;
         }
 
         try
         {
-            foreach (OciMount mount in ReadMounts(container).Where(IsOfDaemon))
+            foreach (OciMount mount in StoredMounts.Of(container).Where(IsOfDaemon))
             {
                 if (await RemountAsync(taskId, mount, ct))
                 {
@@ -128,17 +128,6 @@ public sealed partial class MountedSockets(ContainerEngine engine, TimeProvider 
         }
 
         return _paths.Keys.Any(path => Interop.FindSocket(path) == socket);
-    }
-
-    private static OciMount[] ReadMounts(Container container)
-    {
-        using JsonDocument spec = JsonDocument.Parse(container.Spec.Value.Memory);
-        if (!spec.RootElement.TryGetProperty("mounts", out JsonElement mounts))
-        {
-            return [];
-        }
-
-        return [.. mounts.EnumerateArray().Select(static mount => mount.Deserialize(OciSpecContext.Default.OciMount)!)];
     }
 
     [LoggerMessage(LogLevel.Information, "clusterd mounted its new socket {Path} in container {TaskId}")]

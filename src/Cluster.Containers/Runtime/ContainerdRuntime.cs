@@ -292,7 +292,7 @@ internal sealed partial class ContainerdRuntime(
             if (begun.Contains(container.Id) && LogPolicyOf(container) is { } policy) logs.Attach(taskId, policy);
             await commands.EndLeftAsync(taskId);
             if (!container.Labels.ContainsKey(ContainerLabels.VolumesNoted) && ContainerLabels.TaskOf(container) is { } task)
-                mountMaker.Anonymous.Adopt(task, container.Spec.Value.Memory);
+                mountMaker.Anonymous.Adopt(task, StoredMounts.Of(container));
         }
 
         forwarders.Resume();

@@ -1,6 +1,6 @@
-using System.Text.Json;
 using Cluster.Agent.Runtime;
 using Cluster.Containers.Mounts;
+using Cluster.Containers.Spec;
 using Cluster.Model.Logs;
 using Cluster.Model.Volumes;
 
@@ -51,18 +51,14 @@ internal sealed class TaskVolumes(VolumeStore store, VolumeOrigins origins, Time
         );
 
     /// <summary>Notes the volumes of a task that an older version has started.</summary>
-    /// <param name="ociSpec">The container's spec, as JSON.</param>
-    public void Adopt(LogSource task, ReadOnlyMemory<byte> ociSpec)
+    public void Adopt(LogSource task, IEnumerable<OciMount> mounts)
     {
         string prefix = VolumeStore.AnonymousPrefixOf(task.TaskId);
-        using JsonDocument spec = JsonDocument.Parse(ociSpec);
-        foreach (JsonElement mount in spec.RootElement.GetProperty("mounts").EnumerateArray())
+        foreach ((string target, _, string source, _) in mounts)
         {
-            string source = mount.TryGetProperty("source", out JsonElement text) ? text.GetString() ?? "" : "";
             string name = Path.GetFileName(source);
             if (name.StartsWith(prefix, StringComparison.Ordinal) && store.Has(name))
             {
-                string target = mount.GetProperty("destination").GetString() ?? "";
                 origins.Add(
                     new VolumeOrigin(name, task.TaskId, task.ServiceName, task.Slot, target)
                     {

@@ -1,5 +1,5 @@
-using System.Text.Json;
 using Cluster.Containers.Containerd;
+using Cluster.Containers.Spec;
 using Cluster.Containers.Wire.Containers;
 using Cluster.Volumes.Snapshots;
 using Grpc.Core;
@@ -80,32 +80,14 @@ internal sealed class ContainerPlaceUsers(EngineParts parts) : IPlaceUsers
             .Select(static bind => bind.Container);
 
     /// <summary>Reads the bind mounts from the OCI specs. Resolving their links blocks on the disk.</summary>
-    internal static List<Bind> BindsOf(IEnumerable<Container> containers)
-    {
-        List<Bind> binds = [];
-        foreach (Container container in containers.Where(static container => container.Spec is not null))
-        {
-            using JsonDocument spec = JsonDocument.Parse(container.Spec.Value.Memory);
-            foreach (JsonElement mount in ItemsOf(spec.RootElement, "mounts"))
-            {
-                string?[] options = [.. ItemsOf(mount, "options").Select(static option => option.GetString())];
-                bool isBind = options.Contains("rbind") || options.Contains("bind");
-                if (isBind && mount.GetProperty("source").GetString() is { } source)
-                {
-                    string target = mount.GetProperty("destination").GetString() ?? "";
-                    string resolved = FindReachable(source)?.Path ?? source;
-                    binds.Add(new Bind(container.Id, source, resolved, target, IsWritable: !options.Contains("ro")));
-                }
-            }
-        }
-
-        return binds;
-    }
-
-    private static JsonElement[] ItemsOf(JsonElement parent, string name) =>
-        parent.TryGetProperty(name, out JsonElement list) && list.ValueKind == JsonValueKind.Array
-            ? [.. list.EnumerateArray()]
-            : [];
+    internal static List<Bind> BindsOf(IEnumerable<Container> containers) =>
+        [
+            .. from container in containers
+            from mount in StoredMounts.Of(container)
+            where mount.Options.Contains("rbind") || mount.Options.Contains("bind")
+            let resolved = FindReachable(mount.Source)?.Path ?? mount.Source
+            select new Bind(container.Id, mount.Source, resolved, mount.Destination, !mount.Options.Contains("ro")),
+        ];
 
     /// <summary>A broken mount of one container, or a process that has ended, must not fail the snapshots of others.</summary>
     private static HostPath? FindReachable(string path, string root = "/")

@@ -28,7 +28,8 @@ internal static class BackupRules
         [
             .. view
                 .Services.Where(service =>
-                    withTaskData.Contains(service.Spec.Name) || service.Spec.Container.Mounts.Any(MountData.IsDataPath)
+                    withTaskData.Contains(service.Spec.Name)
+                    || service.Spec.Container.Mounts.Any(MountData.MayBeDataPath)
                 )
                 .Where(service => Clones.CloneGuard.CloneOf(view, service.Spec.Labels) is null),
         ];

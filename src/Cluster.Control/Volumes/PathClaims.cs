@@ -38,7 +38,7 @@ public static class PathClaims
             from service in view.Services
             where DataInventory.MayHaveData(service)
             from mount in service.Spec.Container.Mounts
-            where mount.IsDataPath()
+            where mount.MayBeDataPath()
             select SourceOf(mount, service, slot: 0);
         return claimed[true]
             .Union(mounted.OfType<string>())
@@ -165,7 +165,7 @@ public static class PathClaims
 
     private static IEnumerable<Mount> DataMountsOf(object? row) =>
         row is ServiceRecord { Removing: false } service
-            ? service.Spec.Container.Mounts.Where(MountData.IsDataPath)
+            ? service.Spec.Container.Mounts.Where(MountData.MayBeDataPath)
             : [];
 
     private static string? SourceOf(Mount mount, ServiceRecord service, int slot) =>

@@ -173,12 +173,17 @@ public sealed class DataInventory
         foreach (
             Mount mount in service
                 .Spec.Container.Mounts.Select(MountData.AsBind)
-                .Where(static mount => mount.IsDataPath() && !mount.IsOfOneTask())
+                .Where(static mount => mount.MayBeDataPath() && !mount.IsOfOneTask())
         )
         {
             foreach ((string path, NodeId id, string nodeName) in LocatePath(service, mount))
             {
                 HostPath? found = _nodes.GetValueOrDefault(id)?.Description.Inventory.FindPath(path);
+                if (!mount.IsDataPath() && found is not { State: HostPathState.Filled or HostPathState.Empty })
+                {
+                    continue;
+                }
+
                 if (found is { IsRemote: true })
                 {
                     yield return new DataPlace(PlaceKind.Share, path, default, "", [UserOf(service, mount)]);

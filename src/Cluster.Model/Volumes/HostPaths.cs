@@ -52,15 +52,14 @@ public static class HostPaths
     ];
 
     /// <summary>Whether the source of a bind mount is part of the node's system, or a socket.</summary>
-    public static bool IsSystem(string path)
+    public static bool IsSystem(string path) => BelongsToNode(path) || VolumeSyntax.IsSocket(path.TrimEnd('/'));
+
+    /// <summary>Whether the path is one of the node's own, or in one of its system directories.</summary>
+    public static bool BelongsToNode(string path)
     {
         string trimmed = path.TrimEnd('/');
-        if (SystemPaths.Contains(trimmed, StringComparer.Ordinal) || VolumeSyntax.IsSocket(trimmed))
-        {
-            return true;
-        }
-
-        return SystemTrees.Any(tree => Contains(tree, trimmed));
+        return SystemPaths.Contains(trimmed, StringComparer.Ordinal)
+            || SystemTrees.Any(tree => Contains(tree, trimmed));
     }
 
     /// <summary>Whether a path is the directory, or is below it. Neither ends with a slash.</summary>

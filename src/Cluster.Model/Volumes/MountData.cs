@@ -74,10 +74,14 @@ public static class MountData
 
     /// <summary>Whether it is a bind mount with data. The key overrides the list of system paths.</summary>
     public static bool IsDataPath(this Mount mount) =>
+        mount.MayBeDataPath() && (mount.Data != DataUse.Unspecified || !HostPaths.IsSystem(mount.AsBind().Source));
+
+    /// <summary>Also true for a source that is only named like a socket. Its node knows whether it has files instead.</summary>
+    public static bool MayBeDataPath(this Mount mount) =>
         mount.AsBind() switch
         {
             { Type: not MountType.Bind } or { ReadOnly: true } or { Data: DataUse.Scratch } => false,
-            { Data: DataUse.Unspecified } bind => !HostPaths.IsSystem(bind.Source),
+            { Data: DataUse.Unspecified } bind => !HostPaths.BelongsToNode(bind.Source),
             _ => true,
         };
 

@@ -58,7 +58,8 @@ public sealed class BackupFailureTests(ITestOutputHelper output)
             -c 'trap exit TERM; [ -e /data/note ] || echo $RANDOM$RANDOM >/data/note; sleep 1d & wait'
         cluster service create -q --name stopped --replicas 0 --mount source=archive,target=/data lab/web:1
         cluster service create -q --name picky --constraint node.hostname!=new lab/web:1
-        mkdir bound; echo saved | tee bound/file >single
+        mkdir bound shop.sock; echo saved | tee bound/file shop.sock/file >single
+        cluster service create -q --name shop --mount "type=bind,source=$PWD/shop.sock,target=/data" lab/web:1
         cluster service create -q --name bound --mount "type=bind,source=$PWD/bound,target=/data" \
             --mount "type=bind,source=$PWD/single,target=/single" lab/web:1
 
@@ -128,7 +129,7 @@ public sealed class BackupFailureTests(ITestOutputHelper output)
         fails 'part of a cluster' "${restore[@]}" --password-file password
         cluster node leave --force
         cluster volume rm archive notes
-        echo newer >bound/file; rm single
+        echo newer >bound/file; rm -r single shop.sock
         fails 'wrong password' "${restore[@]}" --password-file wrong
         fails 'runs without one: give --password-file' "${restore[@]}" --secret own
         "${restore[@]}" --password-file password --dry-run >said 2>&1
@@ -149,6 +150,7 @@ public sealed class BackupFailureTests(ITestOutputHelper output)
         cluster exec db cat /data/file | cmp - rows
         cluster exec agent cat /data/note | cmp - note
         [[ $(cluster exec bound cat /data/file /single | xargs) == 'saved saved' ]]
+        [[ $(cluster exec shop cat /data/file) == saved ]]
         grep -x newer bound?*/file
         [[ $(cat "$(path archive)/file") == old ]]
         kept=$(cluster volume snapshot ls --format '{{.Name}}' rows | sort | head -n 1)

@@ -48,6 +48,18 @@ public sealed class BackedUpDataTests
     }
 
     [Fact]
+    public void Saves_a_source_that_is_named_like_a_socket_if_its_node_has_files_there()
+    {
+        _scene.Deploy("services: {db: {image: app:1, volumes: ['/srv/shop.sock:/data']}}");
+        _scene.Write(_scene.Running("prod_db")[0], "/data", "rows");
+        _scene.Settle();
+
+        SavedVolume saved = Assert.Single(_commands.Select(_commands.Save(), All));
+
+        Assert.Equal("bind mount /srv/shop.sock", saved.Label);
+    }
+
+    [Fact]
     public void Leaves_out_the_repository_and_says_so()
     {
         _scene.Deploy(Site);

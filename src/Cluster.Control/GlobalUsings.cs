@@ -2,6 +2,7 @@
 global using Cluster.Model;
 global using Cluster.Model.Health;
 global using Cluster.Model.Ids;
+global using Cluster.Model.Members;
 global using Cluster.Model.Objects;
 global using Cluster.Model.Specs;
 global using Cluster.Model.States;

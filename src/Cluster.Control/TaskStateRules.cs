@@ -34,7 +34,13 @@ internal static class TaskStateRules
 
     /// <summary>Returns the task marked as orphaned, because its node was given up.</summary>
     public static TaskRecord ToOrphan(this TaskRecord task, string message, ClusterTime now) =>
-        task with { Status = task.Status with { State = TaskState.Orphaned, Since = now, Message = message, StatedCause = default, Pid = 0 } };
+        task with
+        {
+            Status = task.Status with
+            {
+                State = TaskState.Orphaned, Since = now, Message = message, StatedCause = default, Pid = 0, IsPrimary = false,
+            },
+        };
 
     /// <summary>
     /// Whether the task occupies its slot. A terminated task that is not restarted still does. Scaling down sets all

@@ -54,6 +54,8 @@ public static class ServiceJson
             ["EndpointSpec"] = EndpointSpec(spec),
         };
         if (!spec.Routes.IsEmpty) json["Routes"] = JsonText.Of(spec.Routes.Select(RouteSyntax.Format));
+        if (spec.Members.IsGiven())
+            json["Members"] = new JsonObject { ["Group"] = spec.Members.Group, ["MaxUnavailable"] = spec.Members.MaxUnavailable };
         if (!spec.DependsOn.IsEmpty)
             json["DependsOn"] = new JsonObject(spec.DependsOn.Select(
                 dependency => KeyValuePair.Create(dependency.Service, (JsonNode?)PolicyNames.Of(dependency.Condition))));

@@ -63,6 +63,7 @@ public static class TemplateJson
         Secrets(json, container.Secrets, SecretKind.Config);
         if (container.HealthCheck is { } check) json["Healthcheck"] = HealthCheckOf(check);
         if (container.Readiness is { } readiness) json["Readiness"] = HealthCheckOf(readiness);
+        if (container.PrimaryCheck is { } primary) json["PrimaryCheck"] = HealthCheckOf(primary);
         foreach (AddedField added in container.AddedFields()) json[added.Name] = added.Value;
         return json;
     }
@@ -77,6 +78,7 @@ public static class TemplateJson
     {
         JsonObject json = new() { ["Target"] = network.Id.IsNone ? network.Name : network.Id.ToString() };
         List(json, "Aliases", network.Aliases);
+        if (!network.Address.IsNone) json["IPv4Address"] = network.Address.ToString();
         return json;
     }
 

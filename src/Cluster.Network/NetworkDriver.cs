@@ -81,10 +81,10 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         _naming = new ServiceDiscovery(_namespaces, (INameServer?)options.NameServer ?? new InProcessNameServer(options, logger));
         _routed = new RoutedSubnets(options);
         _listeners = new ListenerWatch(logger);
-        _resets = new Resets.ConnectionResets(_namespaces, _routes, () => _fastPath, logger);
         _firewalls = new Firewalls.FirewallWatch(logger);
         _paths = new Paths.PathProber(Path.Combine(options.RunDirectory, "paths"), _routes, logger);
         (_bridge, _mesh) = MakeParts();
+        _resets = new Resets.ConnectionResets(_namespaces, _routes, () => _fastPath, () => _bridge.Addresses(), logger);
     }
 
     internal Doctor.DriverState State => new(_options, Volatile.Read(ref _failures), _isMeshBehind, NeedsWireGuard);

@@ -1,4 +1,5 @@
 using Cluster.Model.Addresses;
+using Cluster.Model.Members;
 using Cluster.Store.Kinds;
 
 namespace Cluster.Store;
@@ -35,6 +36,16 @@ public abstract partial class StoreView
     /// </summary>
     public IEnumerable<NetworkAddress> FreeAddresses(NetworkId id, NetworkAddress first, NetworkAddress last) =>
         first.CompareTo(last) > 0 ? [] : Gaps(Rows(AddressClaimRows.Kind).Range(new(id, first), new(id, last)), first.Value, last.Value);
+
+    public IEnumerable<SlotAddress> SlotAddresses => Rows(SlotAddressRows.Kind).All;
+
+    public SlotAddress? GetSlotAddress(SlotAddressKey key) => Rows(SlotAddressRows.Kind).Get(key);
+
+    public IEnumerable<SlotAddress> SlotAddressesOfService(string service) =>
+        Rows(SlotAddressRows.Kind).Range(new("", service, int.MinValue), new("", service, int.MaxValue));
+
+    public IEnumerable<SlotAddress> SlotAddressesOfNetwork(string network) =>
+        Index(SlotAddressRows.ByNetwork).Range(new(new(network), new("", "", int.MinValue)), new(new(network), new("", "\uffff", 0)));
 
     /// <summary>Ordered by protocol, then by port.</summary>
     public IEnumerable<PublishedPort> PublishedPorts => Rows(PublishedPortRows.Kind).All;

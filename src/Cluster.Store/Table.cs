@@ -32,4 +32,5 @@ public enum Table
     AuditEntries,
     RemovedNodes,
     LoginTickets,
+    SlotAddresses,
 }

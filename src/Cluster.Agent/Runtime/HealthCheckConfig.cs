@@ -16,6 +16,7 @@ public sealed record HealthCheckConfig
     private const string None = "NONE", Program = "CMD", Shell = "CMD-SHELL";
     private static readonly string[] DefaultShell = ["/bin/sh", "-c"];
     private static readonly HealthCheck ReadinessDefaults = new() { Interval = TimeSpan.FromSeconds(5), Timeout = TimeSpan.FromSeconds(5) };
+    private static readonly HealthCheck PrimaryDefaults = ReadinessDefaults with { Interval = TimeSpan.FromSeconds(1), Retries = 1 };
 
     /// <summary>The program and its arguments, run in the container.</summary>
     public required ValueList<string> Command { get; init; }
@@ -61,6 +62,9 @@ public sealed record HealthCheckConfig
 
     public static HealthCheckConfig? OfReadiness(TaskTemplate? template) =>
         template?.Container.Readiness is { } check ? OfTemplate(template, check, ReadinessDefaults) with { Kind = "readiness" } : null;
+
+    public static HealthCheckConfig? OfPrimaryCheck(TaskTemplate? template) =>
+        template?.Container.PrimaryCheck is { } check ? OfTemplate(template, check, PrimaryDefaults) with { Kind = "primary" } : null;
 
     private static HealthCheckConfig OfTemplate(TaskTemplate template, HealthCheck check, HealthCheck? defaults) => NetworkCheck.IsOne(check)
         ? Merge([], check, defaults) with { Target = NetworkCheck.Parse(check.Test).Value, IsOnHost = template.Network == NetworkMode.Host }

@@ -73,7 +73,10 @@ internal sealed class StoredTask(TaskId id, TaskAssignment? assignment, TaskStat
     /// <summary>Set while the container runs and its readiness is checked.</summary>
     public HealthMonitor? Readiness { get; set; }
 
-    public IEnumerable<HealthMonitor> Checks => new[] { Health, Readiness }.OfType<HealthMonitor>();
+    /// <summary>Set while the container runs, if it has a primary check.</summary>
+    public HealthMonitor? Primary { get; set; }
+
+    public IEnumerable<HealthMonitor> Checks => new[] { Health, Readiness, Primary }.OfType<HealthMonitor>();
 
     /// <summary>Set while the task's connections are drained before it is stopped.</summary>
     public ConnectionDrain? Drain { get; set; }

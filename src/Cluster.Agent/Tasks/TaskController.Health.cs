@@ -4,7 +4,7 @@ using TaskStatus = Cluster.Model.Objects.TaskStatus;
 namespace Cluster.Agent.Tasks;
 
 /// <summary>
-/// Runs the health and readiness checks of containers, beside the operation that waits for their exit. Between two
+/// Runs the health, readiness and primary checks of containers, beside the operation that waits for their exit. Between two
 /// checks only a timer is pending.
 /// </summary>
 internal sealed partial class TaskController
@@ -41,6 +41,7 @@ internal sealed partial class TaskController
         bool hasRun = status.State == TaskState.Running && !task.IsRestarting;
         if (task.HealthPlan is { } health) task.Health = Resume(health, hasRun || status.Cause == TaskCause.NotReady, TaskCause.AwaitingRestart);
         if (task.ReadinessPlan is { } readiness) task.Readiness = Resume(readiness, status.IsReady, TaskCause.NotReady);
+        if (HealthCheckConfig.OfPrimaryCheck(task.Assignment?.Template) is { } primary) task.Primary = new(primary, startedAt);
         foreach (HealthMonitor check in task.Checks) PlanCheck(task, check, now);
 
         HealthMonitor Resume(HealthCheckConfig plan, bool hasPassed, TaskCause failing) => new(plan, startedAt)
@@ -89,6 +90,7 @@ internal sealed partial class TaskController
             step.Do(new AgentEffect.CancelOperation(task.Id, check.CheckId));
         task.Health = null;
         task.Readiness = null;
+        task.Primary = null;
     }
 
     private void CheckEnded(StoredTask task, HealthMonitor check, OperationOutcome outcome, ClusterTime now)
@@ -101,6 +103,7 @@ internal sealed partial class TaskController
 
         if (outcome is not OperationOutcome.Checked { Result: { } result }) check.End(); // the node's trouble, not the container's
         else if (check == task.Health) HealthChecked(task, check, result, now);
+        else if (check == task.Primary) PrimaryChecked(task, check, result);
         else ReadinessChecked(task, check, result, now);
         if (task.Verdict is null) PlanCheck(task, check, now);
         else Advance(task, now);
@@ -140,6 +143,12 @@ internal sealed partial class TaskController
             if (isNews) readiness.Error = $"{NotReady}: {readiness.Explain(result)}";
             ReportChecks(task, now);
         }
+    }
+
+    private void PrimaryChecked(StoredTask task, HealthMonitor primary, HealthResult result)
+    {
+        bool isFailing = primary.End(result, isStarting: false);
+        if (result.IsHealthy || isFailing) store.SetPrimary(task, result.IsHealthy);
     }
 
     private void Passed(StoredTask task, HealthMonitor check, ClusterTime now)
@@ -186,7 +195,7 @@ internal sealed partial class TaskController
             return;
         }
 
-        EndChecks(task);
+        task.Health = null;
         task.HealthPlan = null;
         string error = $"listened on no published or routed port in its first {health.Plan.StartPeriod.TotalSeconds:0} s: "
             + "clients are refused until it does";

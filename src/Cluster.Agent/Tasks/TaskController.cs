@@ -17,7 +17,7 @@ internal sealed partial class TaskController(AgentCoreOptions options, SecretSto
     private readonly OperationGate _preparationGate = new(options.ParallelPreparations);
     private readonly OperationGate _startGate = new(options.ParallelStarts);
     private readonly OperationGate _removalGate = new(options.ParallelStarts);
-    private readonly HostPortHolders _ports = new();
+    private readonly NetworkHolders _holders = new();
     private readonly TaskTimers _timers = new();
     private long _lastOperationId;
     private bool _isOpen;
@@ -95,19 +95,19 @@ internal sealed partial class TaskController(AgentCoreOptions options, SecretSto
     }
 
     /// <summary>
-    /// Acquires the ports of a task that was found on the machine, since its network may still exist.
+    /// Acquires the ports and addresses of a task that was found on the machine, since its network may still exist.
     /// </summary>
     public void HoldPorts(StoredTask task)
     {
-        if (task.Presence is ContainerPresence.Prepared or ContainerPresence.Started) _ports.Take(task.Id, PortsOf(task));
-        else if (task.Presence == ContainerPresence.Partial) _ports.TakeOrFindHeld(task.Id, PortsOf(task));
+        if (task.Presence is ContainerPresence.Prepared or ContainerPresence.Started) _holders.Take(task);
+        else if (task.Presence == ContainerPresence.Partial) _holders.TakeOrFindHeld(task);
     }
 
     /// <summary>
     /// Returns whether the task's network should exist: the task is running, may be running, or will run.
     /// </summary>
     public bool NeedsNetwork(StoredTask task) => task.Presence is ContainerPresence.Partial or ContainerPresence.Prepared or ContainerPresence.Started
-        && task.Assignment is not null && (task.MayRun || !task.IsEnding) && _ports.Holds(task.Id, PortsOf(task));
+        && task.Assignment is not null && (task.MayRun || !task.IsEnding) && _holders.Holds(task);
 
     private void BeginEnding(StoredTask task, ClusterTime now)
     {
@@ -185,9 +185,9 @@ internal sealed partial class TaskController(AgentCoreOptions options, SecretSto
             return;
         }
 
-        if (_ports.TakeOrFindHeld(task.Id, PortsOf(task)) is { } port)
+        if (_holders.TakeOrFindHeld(task) is { } held)
         {
-            store.Explain(task, $"waiting for port {port.PublishedPort}/{port.Protocol}", "another task on this node is releasing it");
+            store.Explain(task, $"waiting for {held}", "another task on this node is releasing it");
             return;
         }
 
@@ -274,7 +274,7 @@ internal sealed partial class TaskController(AgentCoreOptions options, SecretSto
 
     private void ReleasePorts(StoredTask task, ClusterTime now)
     {
-        foreach (TaskId waiting in _ports.Release(task.Id))
+        foreach (TaskId waiting in _holders.Release(task.Id))
         {
             if (store.Find(waiting) is { } other) Advance(other, now);
         }

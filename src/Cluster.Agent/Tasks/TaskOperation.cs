@@ -5,7 +5,7 @@ using Cluster.Model.Volumes;
 namespace Cluster.Agent.Tasks;
 
 /// <summary>
-/// A long-running action for one task. A task has one at a time, plus two of <see cref="Check"/> and one each of
+/// A long-running action for one task. A task has one at a time, plus three of <see cref="Check"/> and one each of
 /// <see cref="Drain"/> and <see cref="Refresh"/>. All can be repeated.
 /// </summary>
 public abstract record TaskOperation
@@ -33,7 +33,7 @@ public abstract record TaskOperation
         public StopOptions? OneOffStop { get; init; }
     }
 
-    /// <summary>Runs one health or readiness check. Succeeds with <see cref="OperationOutcome.Checked"/>.</summary>
+    /// <summary>Runs one health, readiness or primary check. Succeeds with <see cref="OperationOutcome.Checked"/>.</summary>
     public sealed record Check(HealthCheckConfig Plan) : TaskOperation
     {
         /// <summary>For a readiness check, which also needs <see cref="FindOpen"/> to succeed: the task's host ports.</summary>

@@ -44,6 +44,7 @@ internal sealed class TaskStore(StepBuilder step, StatusReporter reporter)
             Pid = pid,
             StatedCause = cause,
             LocalRestarts = old.LocalRestarts,
+            IsPrimary = old.IsPrimary && !state.IsTerminal() && cause != TaskCause.Exited,
             DrainingSince = state == old.State ? old.DrainingSince : default,
         };
         Set(task, status);
@@ -53,9 +54,11 @@ internal sealed class TaskStore(StepBuilder step, StatusReporter reporter)
     public void EnterRestarting(StoredTask task, string reason, ClusterTime now)
     {
         LocalRestarts restarts = new((task.Status.LocalRestarts?.Count ?? 0) + 1, now, Shortened(reason));
-        Set(task, task.Status with { Message = "restarting", StatedCause = TaskCause.Restarting, LocalRestarts = restarts });
+        Set(task, task.Status with { Message = "restarting", StatedCause = TaskCause.Restarting, LocalRestarts = restarts, IsPrimary = false });
         step.Do(new AgentEffect.LogDecision(task.Id, $"is restarted without a leader, after: {restarts.Reason}"));
     }
+
+    public void SetPrimary(StoredTask task, bool isPrimary) => Set(task, task.Status with { IsPrimary = isPrimary });
 
     /// <summary>Records that the task has been draining its connections since the given time.</summary>
     public void EnterDraining(StoredTask task, ClusterTime since, string message) =>

@@ -1,3 +1,4 @@
+using Cluster.Model.Members;
 using Cluster.Model.Volumes;
 
 namespace Cluster.Api.Codec;
@@ -36,6 +37,21 @@ internal static class ClaimCodec
 
     public static AttachedAddress KeyToModel(Storage.AddressClaim proto) =>
         new(FieldReader.RequiredId<NetworkId>(proto.NetworkId, "network_id"), FieldReader.OptionalAddress(proto.Address, "address"));
+
+    public static Storage.SlotAddress ToProto(SlotAddress reserved)
+    {
+        Storage.SlotAddress proto = KeyToProto(reserved.Key);
+        proto.Address = reserved.Address.ToString();
+        proto.Subnet = reserved.Subnet.ToString();
+        return proto;
+    }
+
+    public static SlotAddress ToModel(Storage.SlotAddress proto) =>
+        new(KeyToModel(proto), FieldReader.OptionalAddress(proto.Address, "address"), FieldReader.OptionalSubnet(proto.Subnet, "subnet"));
+
+    public static Storage.SlotAddress KeyToProto(SlotAddressKey key) => new() { Network = key.Network, Service = key.Service, Slot = key.Slot };
+
+    public static SlotAddressKey KeyToModel(Storage.SlotAddress proto) => new(proto.Network, proto.Service, proto.Slot);
 
     public static Storage.PublishedPort ToProto(PublishedPort port)
     {

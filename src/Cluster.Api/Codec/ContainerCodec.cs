@@ -38,6 +38,7 @@ public static class ContainerCodec
             Files = { model.Secrets.Select(SecretCodec.ToProto) },
             HealthCheck = model.HealthCheck?.ToProto(),
             Readiness = model.Readiness?.ToProto(),
+            PrimaryCheck = model.PrimaryCheck?.ToProto(),
             Privileges = model.Privileges == new Privileges() ? null : model.Privileges.ToProto(),
         };
         if (model.Init is { } init) proto.Init = init;
@@ -81,6 +82,7 @@ public static class ContainerCodec
         Secrets = FieldReader.List(proto.Files, "files", SecretCodec.ToModel),
         HealthCheck = FieldReader.OrDefault<V1.HealthCheck, HealthCheck?>(proto.HealthCheck, "health_check", HealthCheckCodec.ToModel, null),
         Readiness = proto.Readiness?.ToModel(),
+        PrimaryCheck = proto.PrimaryCheck?.ToModel(),
         Privileges = FieldReader.OrDefault(proto.Privileges, "privileges", ToModel, new Privileges()),
     };
 

@@ -78,6 +78,7 @@ internal static class EndpointCodec
         OnlyRouted = model.IsOnlyRouted,
         CanaryShare = model.CanaryShare,
         Opening = model.IsOpening,
+        Role = (V1.MemberRole)model.Role,
         Hostname = model.Hostname,
     };
 
@@ -95,6 +96,7 @@ internal static class EndpointCodec
         IsOnlyRouted = proto.OnlyRouted,
         CanaryShare = proto.CanaryShare,
         IsOpening = proto.Opening,
+        Role = (Model.Members.MemberRole)proto.Role,
         Hostname = proto.Hostname,
     };
 }

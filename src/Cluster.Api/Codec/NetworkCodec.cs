@@ -68,10 +68,13 @@ public static class NetworkCodec
     private static AuxiliaryAddress ToModel(V1.AuxiliaryAddress proto) => new(proto.Name, FieldReader.OptionalAddress(proto.Address, "address"));
 
     public static V1.NetworkAttachment ToProto(this NetworkAttachment model) =>
-        new() { Name = model.Name, Id = model.Id.ToString(), Aliases = { model.Aliases } };
+        new() { Name = model.Name, Id = model.Id.ToString(), Aliases = { model.Aliases }, Ipv4Address = model.Address.ToString() };
 
     public static NetworkAttachment ToModel(this V1.NetworkAttachment proto) =>
-        new(proto.Name, FieldReader.OptionalId<NetworkId>(proto.Id, "id"), FieldReader.Texts(proto.Aliases));
+        new(proto.Name, FieldReader.OptionalId<NetworkId>(proto.Id, "id"), FieldReader.Texts(proto.Aliases))
+        {
+            Address = FieldReader.OptionalAddress(proto.Ipv4Address, "ipv4_address"),
+        };
 
     public static V1.ContainerAttachment ToProto(this ContainerAttachment model) => new()
     {

@@ -2,6 +2,7 @@ using Cluster.Model.Audit;
 using Cluster.Model.Csi;
 using Cluster.Model.Identities;
 using Cluster.Model.Login;
+using Cluster.Model.Members;
 using Cluster.Model.Problems;
 using Cluster.Model.Volumes;
 using Case = Cluster.Api.Storage.Row.RowOneofCase;
@@ -188,6 +189,14 @@ internal static class RowFormats
             ReadRow = LoginCodec.ToModel,
             WriteKey = static id => new() { Id = id.ToString() },
             ReadKey = static proto => FieldReader.RequiredId<LoginTicketId>(proto.Id, "id"),
+        },
+        new RowFormat<SlotAddressKey, SlotAddress, Storage.SlotAddress>(
+            Case.SlotAddress, "slot_address", static proto => new() { SlotAddress = proto }, static row => row.SlotAddress)
+        {
+            WriteRow = ClaimCodec.ToProto,
+            ReadRow = ClaimCodec.ToModel,
+            WriteKey = ClaimCodec.KeyToProto,
+            ReadKey = ClaimCodec.KeyToModel,
         },
     ];
 

@@ -42,6 +42,7 @@ public static class TaskCodec
         WaitsForOthers = model.WaitsForOthers,
         UnhealthyAction = (V1.UnhealthyAction)model.UnhealthyAction,
         ServesUntilReplaced = model.ServesUntilReplaced,
+        Hold = model.Hold,
     };
 
     public static TaskRecord ToModel(this V1.Task proto) => new()
@@ -62,6 +63,7 @@ public static class TaskCodec
         WaitsForOthers = proto.WaitsForOthers,
         UnhealthyAction = (Model.Health.UnhealthyAction)proto.UnhealthyAction,
         ServesUntilReplaced = proto.ServesUntilReplaced,
+        Hold = proto.Hold,
         HostPorts = FieldReader.List(proto.HostPorts, "host_ports", ToModel),
         Addresses = FieldReader.List(proto.Addresses, "addresses", NetworkCodec.ToModel),
         Generic = FieldReader.List(proto.Generic, "generic", PolicyCodec.ToModel),
@@ -77,6 +79,7 @@ public static class TaskCodec
             Message = model.Message,
             Error = model.Error,
             Pid = model.Pid,
+            Primary = model.IsPrimary,
             UnreadySinceTicks = model.UnreadySince.Ticks,
             LocalRestarts = model.LocalRestarts?.ToProto(),
             Cause = (V1.TaskCause)model.StatedCause,
@@ -94,6 +97,7 @@ public static class TaskCodec
         Error = proto.Error,
         ExitCode = proto.HasExitCode ? proto.ExitCode : null,
         Pid = proto.Pid,
+        IsPrimary = proto.Primary,
         UnreadySince = FieldReader.Time(proto.UnreadySinceTicks, "unready_since_ticks"),
         LocalRestarts = proto.LocalRestarts?.ToModel(),
         StatedCause = Enum.IsDefined(proto.Cause) ? (Model.Health.TaskCause)proto.Cause : Model.Health.TaskCause.Other,

@@ -78,7 +78,9 @@ internal sealed class ExplainCommand : CliCommand
         ServiceRecord service, ExplainedProblems problems, ParseResult flags, DaemonConnection daemon, bool isAlone, CancellationToken ct)
     {
         List<TaskRecord> tasks = await daemon.ListTasksAsync(service.Id.ToString(), "", ct);
-        await Output.WriteLineAsync(Summary((await daemon.ReadNodesAsync(ct)).Judge(service, tasks)));
+        Model.Health.ServiceHealth health = (await daemon.ReadNodesAsync(ct)).Judge(service, tasks);
+        await Output.WriteLineAsync(Summary(health));
+        foreach (string line in MemberText.Explain(health, tasks)) await Output.WriteLineAsync("  " + line);
         foreach (string line in problems.OfService(service.Id.ToString())) await Output.WriteLineAsync("  " + line);
         foreach (string line in isAlone ? problems.OfRoutes(service.Spec.Name) : []) await Output.WriteLineAsync("  " + line);
         foreach (string line in isAlone ? await Git.GitText.ExplainAsync(daemon, service.Spec, ct) : []) await Output.WriteLineAsync("  " + line);

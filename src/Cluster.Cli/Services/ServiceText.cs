@@ -22,6 +22,8 @@ internal sealed class ServiceText(TextWriter output, TimeProvider time, ClosedPo
         if (!spec.Mode.IsGlobal()) Line(" ", spec.Mode.IsJob() ? "Total Completions" : "Replicas", Number(spec.Replicas));
         if (spec.Scaling is { } scaling) Write(scaling);
         if (spec.MaxConcurrent > 0) Line(" ", "Max Concurrent", Number(spec.MaxConcurrent));
+        Line(" ", "Member Group", spec.Members.Group);
+        if (spec.Members.MaxUnavailable > 0) Line(" ", "Max Unavailable", Number(spec.Members.MaxUnavailable));
         if (spec.Schedule is { } schedule) Line(" ", "Schedule", $"{schedule.Cron} {schedule.TimeZone}".TrimEnd());
         if (service.Job is { } job) Write(job);
         if (!spec.DependsOn.IsEmpty) Line("", "Depends On", string.Join(' ', spec.DependsOn.Select(dependency => dependency.Service)));
@@ -115,6 +117,7 @@ internal sealed class ServiceText(TextWriter output, TimeProvider time, ClosedPo
         if (container.DrainPeriod is { } drain) Line(" ", "Drain Period", GoDuration.Format(drain));
         if (container.HealthCheck is { } check) Line(" ", "Healthcheck", check.Test.IsEmpty ? "as the image says" : string.Join(' ', check.Test));
         if (container.Readiness is { } readiness) Line(" ", "Readiness", string.Join(' ', readiness.Test));
+        if (container.PrimaryCheck is { } primary) Line(" ", "Primary Check", string.Join(' ', primary.Test));
         Privileges privileges = container.Privileges;
         if (privileges.IsUnconfined) Line(" ", "Seccomp", "unconfined");
         if (privileges.SeccompProfile.Length > 0) Line(" ", "Seccomp", ProfileSummary.Of(privileges.SeccompProfile));

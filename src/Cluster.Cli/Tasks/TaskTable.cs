@@ -84,6 +84,7 @@ internal sealed class TaskTable(DaemonConnection daemon, TimeProvider time)
         string id = task.Id.ToString(), node = NodeOf(task).ToString();
         string name = TaskName.Short(flags.NoResolve ? task.ServiceId.ToString() : service.Spec.Name, task.Slot, task.SlotNode);
         string error = (task.Status is { Error: "", LocalRestarts: { } restarts } ? restarts.Reason : task.Status.Error).ReplaceLineEndings(" ");
+        if (error.Length == 0) error = task.Hold;
         if (error.Length > 0) error = $"\"{(noTrunc ? error : TextRules.Truncate(error, ErrorLength))}\"";
         string since = HumanText.Ago(task.Status.Since.IsNone ? task.Meta.CreatedAt : task.Status.Since, time).ToLowerInvariant();
         return new JsonObject
@@ -94,7 +95,8 @@ internal sealed class TaskTable(DaemonConnection daemon, TimeProvider time)
             ["Node"] = hosts.GetValueOrDefault(node, node),
             ["DesiredState"] = task.ShownDesiredState.ToString(),
             ["CurrentState"] = $"{task.Status.State} {since}".TrimEnd() + NextAttempt(task) + Waiting(task, service) + Draining(task)
-                + Restarted(task) + (task.IsStandIn ? ", until replaced" : "") + Explanations.TrialText.Of(service, task),
+                + Restarted(task) + (task.IsStandIn ? ", until replaced" : "") + (task.Status.IsPrimary ? ", primary" : "")
+                + Explanations.TrialText.Of(service, task),
             ["Error"] = error,
             ["Ports"] = string.Join(
                 ",", task.HostPorts.Select(p => PortSyntax.Format(new(p.Protocol, p.TargetPort, p.PublishedPort, PublishMode.Host)))),

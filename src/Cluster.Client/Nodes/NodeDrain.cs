@@ -32,7 +32,9 @@ internal sealed class NodeDrain(CliContext context, DaemonConnection daemon)
             if (left.Length == 0 && moving is null) break;
             string text = moving is null
                 ? await DescribeAsync(left, ct) : $"volume {moving.Volume.Name} {moving.Progress}";
-            if (text != shown) await context.Error.WriteLineAsync(context.Fit(shown = text));
+            // The end of a hold says how to override it, so it is not cut to the terminal's width.
+            text = Array.Find(left, static task => task.Hold.Length > 0)?.Hold ?? context.Fit(text);
+            if (text != shown) await context.Error.WriteLineAsync(shown = text);
             await Task.Delay(Period, context.Time, ct);
         }
 

@@ -27,6 +27,7 @@ internal static class WaitingServices
     public static async Task WarnAsync(DaemonConnection daemon, CliContext context, string node, CancellationToken ct)
     {
         await context.Output.FlushAsync(ct);
+        await daemon.WarnAsync((await NodeMemberCheck.AskAsync(daemon, node, keepsTasks: true, ct)).DrainWarnings);
         IReadOnlyList<VolumeClaim> claims = await ListAsync(daemon, new ListVolumeClaimsRequest { Node = node }, ct);
         IReadOnlyList<ManagedVolumeState> volumes = claims.Count == 0
             ? [] : await ListDecidedAsync(daemon, context, node, claims, ct);

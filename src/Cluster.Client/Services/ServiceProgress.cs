@@ -36,6 +36,8 @@ internal sealed class ServiceProgress(ServiceRecord service, IEnumerable<TaskRec
         { Update.IsPausedOnRequest: true } => $"; paused until 'cluster service update --continue {Service.Spec.Name}'",
         { Gate: { Dependency.Length: > 0 } gate } => $"; the new version waits for {gate.Dependency}",
         { Update.Trial: { } trial } => $"; {trial.Describe(Service.Spec.Update)}",
+        _ when Tasks.Where(static task => task.Hold.Length > 0).MinBy(static task => task.Slot) is { } held => $"; {held.Hold}",
+        _ when Rollout.Health.LacksPrimary && Rollout.Done == Rollout.Wanted => "; waiting for a primary",
         _ when Rollout.Stage is RolloutStage.AwaitingResponse or RolloutStage.NoResponse => "; waiting for its first response",
         _ => "",
     };

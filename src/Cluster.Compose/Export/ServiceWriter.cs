@@ -51,6 +51,7 @@ internal sealed class ServiceWriter(ExportedNames names, IReadOnlySet<string> se
         map.Map("ulimits", limits);
         if (container.HealthCheck is { } check) map.Map("healthcheck", HealthCheckOf(check, "x-cluster-"));
         if (container.Readiness is { } readiness) map.Map("x-cluster-readiness", HealthCheckOf(readiness, prefix: ""));
+        if (container.PrimaryCheck is { } primary) map.Map("x-cluster-primary", HealthCheckOf(primary, prefix: ""));
         if (service.LogDriver is { } driver) map.Map("logging", new MapWriter().Text("driver", driver.Name).Pairs("options", driver.Options.Items));
         Privileges(map, container.Privileges);
         if (service.Resources is { SwapBytes: { } swap, Limits.MemoryBytes: var memory })
@@ -68,7 +69,8 @@ internal sealed class ServiceWriter(ExportedNames names, IReadOnlySet<string> se
         foreach (NetworkAttachment network in service.Networks)
             networks.Declare(
                 names.KeyOf(network.Name),
-                new MapWriter().Texts("aliases", network.Aliases.Where(alias => alias != names.ServiceKeyOf(service.Name))));
+                new MapWriter().Texts("aliases", network.Aliases.Where(alias => alias != names.ServiceKeyOf(service.Name)))
+                    .Text("ipv4_address", network.Address.IsNone ? null : network.Address.ToString()));
         return map.Map("networks", networks);
     }
 

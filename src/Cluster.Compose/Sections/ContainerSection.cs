@@ -42,7 +42,8 @@ internal sealed class ContainerSection(
         OomScoreAdj = service["oom_score_adj"].Number(least: -1000, most: 1000) ?? 0,
         Secrets = ServiceSecrets.Read(service["secrets"], service["configs"], files),
         HealthCheck = HealthCheckSection.Read(service["healthcheck"]),
-        Readiness = HealthCheckSection.ReadReadiness(service["x-cluster-readiness"]),
+        Readiness = HealthCheckSection.ReadPassive(service["x-cluster-readiness"]),
+        PrimaryCheck = HealthCheckSection.ReadPassive(service["x-cluster-primary"]),
     };
 
     /// <summary>

@@ -24,6 +24,7 @@ internal static class DeploySection
             Replicas = replicas.Number() ?? 1,
             MaxConcurrent = map["x-cluster-max-concurrent"].Number() ?? 0,
             Schedule = Schedule(map["x-cluster-schedule"]),
+            Members = Members(map["x-cluster-members"].Map()),
             EndpointMode = map["endpoint_mode"].UnlessEmpty().Parse(PolicyNames.ParseEndpointMode) ?? EndpointMode.Vip,
             Resources = ResourceSection.Read(map["resources"], keys),
             Restart = Restart(map["restart_policy"], keys["restart"].UnlessEmpty()),
@@ -45,6 +46,16 @@ internal static class DeploySection
         bool isSaid = labels.Get(StackNames.ImageLabel) is { } said && ImageReference.Parse(said) is { IsOk: true, Value: { Digest: null } former }
             && image.StartsWith(former.Familiar + "@", StringComparison.Ordinal);
         return isSaid ? labels : labels.With(StackNames.ImageLabel, image);
+    }
+
+    private static MemberPolicy Members(FieldMap map)
+    {
+        Field limit = map["max_unavailable"];
+        int? most = limit.Number();
+        if (most < 1) limit.Error($"{most} is not allowed: at least 1, or no member could ever be updated");
+        MemberPolicy result = new() { Group = map["group"].Text() ?? "", MaxUnavailable = most ?? 0 };
+        map.Done();
+        return result;
     }
 
     private static IEnumerable<string> PlatformOf(Field platform)

@@ -1,6 +1,6 @@
 namespace Cluster.Compose.Sections;
 
-/// <summary>Reads a service's <c>healthcheck</c> and <c>x-cluster-readiness</c>.</summary>
+/// <summary>Reads a service's <c>healthcheck</c>, <c>x-cluster-readiness</c> and <c>x-cluster-primary</c>.</summary>
 internal static class HealthCheckSection
 {
     private const string None = "NONE";
@@ -24,7 +24,8 @@ internal static class HealthCheckSection
         return check == new HealthCheck() ? null : check;
     }
 
-    public static HealthCheck? ReadReadiness(Field field)
+    /// <summary>Reads a check that never stops its task.</summary>
+    public static HealthCheck? ReadPassive(Field field)
     {
         if (!field.IsPresent) return null;
         FieldMap map = field.Map();

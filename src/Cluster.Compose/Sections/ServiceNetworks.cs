@@ -1,3 +1,6 @@
+using Cluster.Model.Addresses;
+using Cluster.Model.Members;
+
 namespace Cluster.Compose.Sections;
 
 /// <summary>
@@ -17,7 +20,6 @@ internal static class ServiceNetworks
     {
         ["driver_opts"] = "options are given to the network, at the top of the file",
         ["gw_priority"] = "outgoing traffic is routed through the node",
-        ["ipv4_address"] = Addresses,
         ["ipv6_address"] = Addresses,
         ["link_local_ips"] = Addresses,
         ["mac_address"] = Addresses,
@@ -40,10 +42,10 @@ internal static class ServiceNetworks
             if (networks.IsPresent || mode != NetworkMode.Bridge) return (mode, []);
         }
 
-        List<(string Network, ValueList<string> Aliases)> attachments = [];
+        List<(string Network, ValueList<string> Aliases, NetworkAddress Address)> attachments = [];
         HashSet<string> keys = new(StringComparer.Ordinal);
-        List<(Field Field, string Key, ValueList<string> Aliases)> references = References(networks);
-        foreach ((Field field, string key, ValueList<string> aliases) in references)
+        List<(Field Field, string Key, ValueList<string> Aliases, NetworkAddress Address)> references = References(networks);
+        foreach ((Field field, string key, ValueList<string> aliases, NetworkAddress address) in references)
         {
             if (declared.Use(field, key) is not { } network) continue;
             if (!keys.Add(key)) field.Error($"network {key} is given twice");
@@ -57,36 +59,55 @@ internal static class ServiceNetworks
             // Docker's bridge is the way out, which every container has. Alone it means network_mode: bridge.
             if (IsDockersBridge(network) && references.Count == 1)
                 network = declared.Use(field, StackNames.DefaultNetwork)!;
-            if (!IsDockersBridge(network)) attachments.Add((network.Name, aliases));
+            if (!IsDockersBridge(network)) attachments.Add((network.Name, aliases, address));
         }
 
         // Two keys may refer to the same external network.
         return (NetworkMode.Bridge, attachments.GroupBy(static one => one.Network).OrderBy(static one => one.Key, StringComparer.Ordinal)
             .Select(one => new NetworkAttachment(one.Key, default, one.SelectMany(static part => part.Aliases)
-                .Append(service).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal).ToValueList())).ToValueList());
+                .Append(service).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal).ToValueList())
+            {
+                Address = one.Max(static part => part.Address),
+            }).ToValueList());
+    }
+
+    /// <summary>Released versions ignored fixed addresses, so a file that has one where none is possible still deploys.</summary>
+    public static ServiceSpec DropImpossibleAddresses(ServiceSpec service, Field networks)
+    {
+        if (!service.HasFixedAddress() || service.FindFixedAddressObstacle() is not { } obstacle) return service;
+        networks.Warn($"ipv4_address has no effect: {obstacle}");
+        return service.WithoutFixedAddresses();
+    }
+
+    private static NetworkAddress AddressOf(Field field)
+    {
+        if (field.UnlessEmpty().Text() is not { } text) return default;
+        if (NetworkAddress.TryParse(text.Trim(), out NetworkAddress address) && address.IsV4) return address;
+        field.Error($"'{text}' is not an IPv4 address, such as 10.0.1.5");
+        return default;
     }
 
     private static bool IsDockersBridge(Declaration network) => network is { IsExternal: true, Name: "bridge" };
 
-    private static List<(Field Field, string Key, ValueList<string> Aliases)> References(Field networks)
+    private static List<(Field Field, string Key, ValueList<string> Aliases, NetworkAddress Address)> References(Field networks)
     {
-        List<(Field, string, ValueList<string>)> references = [];
+        List<(Field, string, ValueList<string>, NetworkAddress)> references = [];
         if (networks.IsMap)
         {
             foreach ((string key, Field field) in networks.Named())
             {
                 FieldMap map = field.Map();
-                references.Add((field, key, map["aliases"].Texts()));
+                references.Add((field, key, map["aliases"].Texts(), AddressOf(map["ipv4_address"])));
                 map.Done(Refused, Idle);
             }
         }
         else
         {
             foreach (Field item in networks.Items())
-                if (item.Text() is { } key) references.Add((item, key, []));
+                if (item.Text() is { } key) references.Add((item, key, [], default));
         }
 
-        if (references.Count == 0) references.Add((networks, StackNames.DefaultNetwork, []));
+        if (references.Count == 0) references.Add((networks, StackNames.DefaultNetwork, [], default));
         return references;
     }
 }

@@ -30,6 +30,7 @@ internal sealed class ServiceSection(
             LogDriver = LoggingSection.Read(map["logging"]),
         };
         service = DeploySection.Read(map, service, names);
+        service = ServiceNetworks.DropImpossibleAddresses(service, map["networks"]);
         service = service with { Placement = service.Placement with { Constraints = service.Placement.Constraints.Select(Scoped).ToValueList() } };
         service = TraefikService.WithExposedPorts(service, map["expose"].Texts());
         others.Read(name, map["container_name"], map["links"]);

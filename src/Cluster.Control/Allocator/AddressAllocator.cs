@@ -14,13 +14,16 @@ internal sealed class AddressAllocator
     private bool _isAtNext;
     private bool _isUsedUp;
 
-    public AddressAllocator(StoreView view, NetworkRecord network)
+    /// <param name="avoided">An address that is about to be reserved.</param>
+    public AddressAllocator(StoreView view, NetworkRecord network, NetworkAddress avoided = default)
     {
         (_network, _last) = (network, network.LastGiven);
         AddressPlan plan = new(network.Subnet, network.Spec);
         NetworkAddress next = _last.IsNone ? plan.First : new(_last.Value + 1);
         Subnet[] nodes = network.IsIngress ? NodesWithin(view, network.Subnet) : [];
+        HashSet<NetworkAddress> reserved = [.. view.SlotAddressesOfNetwork(network.Spec.Name).Select(static one => one.Address), avoided];
         _free = view.FreeAddresses(network.Id, next, plan.Last).Concat(view.FreeAddresses(network.Id, plan.First, new(next.Value - 1)))
+            .Where(address => !reserved.Contains(address))
             .Where(address => plan.IsGiven(address) && !Array.Exists(nodes, part => part.Contains(address))).GetEnumerator();
     }
 

@@ -17,6 +17,7 @@ internal static class ServiceEndpoints
     {
         Result<ValueList<PortSpec>> ports = PublishedPortPool.Choose(view, service);
         if (ports.Error is { } taken) return taken;
+        if (FixedAddresses.Check(view, service.Spec) is { } unavailable) return unavailable;
         List<AddressAllocator> sources = [];
         List<AttachedAddress> addresses = [];
         foreach (NetworkAttachment attachment in service.Spec.EndpointMode == EndpointMode.Vip ? service.Spec.Networks : [])
@@ -30,13 +31,14 @@ internal static class ServiceEndpoints
 
             if (view.GetNetwork(attachment.Id) is not { } network)
                 return ClusterError.NotFound($"service {service.Spec.Name}: network {attachment.Name} no longer exists");
-            AddressAllocator source = new(view, network);
+            AddressAllocator source = new(view, network, avoided: attachment.Address);
             if (source.IsUsedUp) return ClusterError.FailedPrecondition($"service {service.Spec.Name}: {source.Explain()}");
             addresses.Add(source.Take());
             sources.Add(source);
         }
 
         foreach (AddressAllocator source in sources) source.Save(writer);
+        FixedAddresses.Reserve(view, service.Spec, writer);
         return Write(view, service, addresses.ToValueList(), ports.Value, writer);
     }
 

@@ -19,8 +19,15 @@ internal static class SubnetPool
 
     public static Subnet Ingress(StoreView view) => SettingsOf(view).Ingress;
 
+    /// <summary>A network whose members still have data gets its former subnet, so that they keep their addresses.</summary>
+    public static Result<Subnet> Choose(StoreView view, NetworkSpec spec) =>
+        spec.Subnet.IsNone && view.SlotAddressesOfNetwork(spec.Name).FirstOrDefault() is { } member
+            && Choose(view, member.Subnet) is { IsOk: true } former
+            ? former
+            : Choose(view, spec.Subnet);
+
     /// <param name="wanted">None selects the next free subnet.</param>
-    public static Result<Subnet> Choose(StoreView view, Subnet wanted)
+    private static Result<Subnet> Choose(StoreView view, Subnet wanted)
     {
         OverlaySettings settings = SettingsOf(view);
         if (wanted.IsNone) return NextFree(view, settings);
@@ -69,7 +76,9 @@ internal static class SubnetPool
         Subnet[] sites = [.. routed.Where(static subnet => subnet.PrefixLength >= NodeDescription.ShortestSitePrefix)];
 
         // Routes give way when they cover all pools, the widest first: no node can keep networks from being created.
-        foreach (Subnet[] avoided in (Subnet[][])[routed, sites, []])
+        // So do the former subnets of members with data, last.
+        Subnet[] remembered = [.. view.SlotAddresses.Select(static member => member.Subnet).Distinct()];
+        foreach (Subnet[] avoided in (Subnet[][])[[.. routed, .. remembered], [.. sites, .. remembered], remembered, []])
         {
             foreach (Subnet pool in settings.AddressPools)
             {

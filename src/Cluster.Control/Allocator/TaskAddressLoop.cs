@@ -26,6 +26,9 @@ internal sealed class TaskAddressLoop : IControlLoop
             case { Before: AddressClaim claim, After: null } when _waiters.FirstOn(claim.Key.NetworkId) is not null:
                 queue.Networks.Add(claim.Key.NetworkId);
                 break;
+            case { Before: SlotAddress }:
+                queue.Networks.UnionWith(_waiters.Networks);
+                break;
         }
     }
 
@@ -57,7 +60,7 @@ internal sealed class TaskAddressLoop : IControlLoop
         {
             // Most tasks are on no network.
             AddressAllocator[] networks = transaction.GetTemplate(task.Template) is { } template && template.Networks.Count + template.Ports.Count > 0
-                ? [.. TaskNetworks.Of(template).Select(sources.Of).OfType<AddressAllocator>()]
+                ? [.. NetworksOf(transaction, task, template).Select(sources.Of).OfType<AddressAllocator>()]
                 : [];
             if (!context.HasRoom(1 + networks.Length + sources.Count)) return false;
             AddressAllocator? full = Array.Find(networks, static network => network.IsUsedUp);
@@ -85,6 +88,12 @@ internal sealed class TaskAddressLoop : IControlLoop
         queue.Tasks.Remove(id);
         return true;
     }
+
+    /// <summary>A member gets the addresses of its slot later, with its node (<see cref="SlotAddresses"/>).</summary>
+    private static IEnumerable<NetworkId> NetworksOf(StoreView view, TaskRecord task, TaskTemplate template) =>
+        view.GetService(task.ServiceId) is { } service && SlotAddresses.AreKept(view, service)
+            ? TaskNetworks.Of(template).Where(static network => network == NetworkRecord.IngressId)
+            : TaskNetworks.Of(template);
 }
 
 /// <summary>Determines the networks on which a task needs an address.</summary>
@@ -113,6 +122,8 @@ internal sealed class AddressWaiters
 {
     private readonly Dictionary<TaskId, NetworkId> _networks = [];
     private readonly SortedSet<(NetworkId Network, TaskId Task)> _tasks = [];
+
+    public IEnumerable<NetworkId> Networks => _tasks.Select(static waiter => waiter.Network);
 
     public bool Contains(TaskId task) => _networks.ContainsKey(task);
 

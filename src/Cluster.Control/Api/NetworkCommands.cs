@@ -23,7 +23,7 @@ public static class NetworkCommands
             return FeatureLevels.TooLow("a network cannot have an IPv6 gateway or range");
         if (transaction.FindNetworkByName(spec.Name) is not null)
             return ClusterError.AlreadyExists($"name conflicts with an existing object: network {spec.Name} already exists");
-        Result<Subnet> subnet = SubnetPool.Choose(transaction, spec.Subnet);
+        Result<Subnet> subnet = SubnetPool.Choose(transaction, spec);
         if (subnet.Error is { } taken) return taken;
         Result<Subnet> ipv6Subnet = SubnetPool.ChooseIpv6(transaction, spec, subnet.Value);
         if (ipv6Subnet.Error is { } ipv6Taken) return ipv6Taken;

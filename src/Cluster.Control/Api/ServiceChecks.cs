@@ -28,6 +28,7 @@ internal static class ServiceChecks
         (ServiceSpecValidator.Validate(spec)
             ?? (spec.Container.OneOff is null ? null : OneOffIsFixed(spec))
             ?? SecretVariables(view, spec)
+            ?? MemberSettings(view, spec)
             ?? Checks(view, spec)
             ?? AddedField.CheckLevel(spec.Container.AddedFields(), view.Cluster?.FeatureLevel ?? FeatureLevels.First)
             ?? Templates(spec.Container)
@@ -52,6 +53,11 @@ internal static class ServiceChecks
 
     public static ClusterError OneOffIsFixed(ServiceSpec spec) =>
         ClusterError.Invalid($"{spec.Name} is a one-off task of 'cluster service run': it can only be removed");
+
+    private static ClusterError? MemberSettings(StoreView view, ServiceSpec spec) =>
+        spec.DeclaresMembers() && !Members.MemberSet.AreKnown(view)
+            ? FeatureLevels.TooLow("a service cannot have a primary check, a member group, a limit on unavailable members or a fixed address")
+            : null;
 
     private static ClusterError? Checks(StoreView view, ServiceSpec spec) =>
         view.Cluster is not { FeatureLevel: >= FeatureLevels.Fourth } && spec.Container.NeedsFourthLevel()

@@ -82,7 +82,7 @@ internal sealed class StackDeployer(WorkingTransaction transaction, StackSpec sp
     /// </summary>
     private ClusterError? DeployServices()
     {
-        IReadOnlyList<ServiceSpec> open = spec.Services;
+        IReadOnlyList<ServiceSpec> open = [.. spec.Services.Select(ReserveFixedAddresses)];
         while (open.Count > 0)
         {
             List<ServiceSpec> refused = [];
@@ -99,6 +99,14 @@ internal sealed class StackDeployer(WorkingTransaction transaction, StackSpec sp
         }
 
         return null;
+    }
+
+    /// <summary>This precedes all services, whose virtual IPs could take the addresses. An error is reported with the service.</summary>
+    private ServiceSpec ReserveFixedAddresses(ServiceSpec service)
+    {
+        if (FixedAddresses.FindReasonToIgnore(transaction, service) is not null) return service.WithoutFixedAddresses();
+        if (FixedAddresses.Check(transaction, service) is null) FixedAddresses.Reserve(transaction, service, new TransactionWriter(transaction));
+        return service;
     }
 
     /// <summary>Prefixes the error with the service's name, unless it already starts with it.</summary>

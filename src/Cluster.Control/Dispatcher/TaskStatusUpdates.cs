@@ -70,6 +70,7 @@ public static class TaskStatusUpdates
             Message = Cut(reported.Message),
             Error = Cut(reported.Error),
             StatedCause = transaction.Storable(reported.StatedCause),
+            IsPrimary = reported.IsPrimary && !reported.State.IsTerminal() && transaction.Cluster is { FeatureLevel: >= FeatureLevels.Fourth },
             ExitCode = reported.State.IsTerminal() ? reported.ExitCode : null,
             Pid = reported.State.IsTerminal() ? 0 : reported.Pid > 0 ? reported.Pid : known.Pid,
             DrainingSince = reported.State.IsTerminal() || reported.DrainingSince.IsNone ? default

@@ -47,7 +47,7 @@ public sealed record ServiceForecast(ServiceRecord Service, ServiceEffect Effect
 /// <summary>The worst comes first. The names are part of the API.</summary>
 public enum ServiceEffect
 {
-    /// <summary>No task runs afterwards, or an idle service could not start.</summary>
+    /// <summary>No task runs afterwards, its members lose their majority, or an idle service could not start.</summary>
     Stops,
 
     /// <summary>Fewer tasks run afterwards.</summary>
@@ -87,7 +87,10 @@ public sealed record VolumeForecast(string Name, string Node, VolumeEffect Effec
 
     public bool IsUnusable => Effect is VolumeEffect.Unavailable or VolumeEffect.Fenced;
 
-    public bool IsOutage => !IsOfClone && IsUnusable;
+    /// <summary>Whether enough other members keep running without this volume.</summary>
+    public bool IsOfOneMember { get; init; }
+
+    public bool IsOutage => !IsOfClone && !IsOfOneMember && IsUnusable;
 }
 
 /// <summary>The worst comes first. The names are part of the API.</summary>

@@ -23,8 +23,9 @@ public static class FailureForecaster
         foreach (StoreSnapshot after in outcomes)
         {
             VolumeForecast[] found = [.. new VolumeOutcomes(leader, after, quorum.Holds).Find(nodes)];
-            volumes.AddRange(found);
-            services.AddRange(new ServiceOutcomes(leader.State, after, quorum.Holds, images, found).Find());
+            MemberOutcomes members = new(leader.State);
+            services.AddRange(members.Judge([.. new ServiceOutcomes(leader.State, after, quorum.Holds, images, found).Find()]));
+            volumes.AddRange(found.Select(members.Judge));
         }
 
         return new(nodes, quorum, [.. WorstOf(services)], [.. WorstOf(volumes)]);

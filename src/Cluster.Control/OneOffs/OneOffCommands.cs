@@ -123,7 +123,7 @@ public static class OneOffCommands
                 Platforms = request.Image?.Platforms ?? spec.Placement.Platforms,
             },
             Network = spec.Network,
-            Networks = [.. spec.Networks.Select(static network => network with { Aliases = [] })],
+            Networks = [.. spec.Networks.Select(static network => network with { Aliases = [], Address = default })],
             EndpointMode = EndpointMode.Dnsrr,
 
             // The output is for the client alone: it may be a database dump.
@@ -159,6 +159,7 @@ public static class OneOffCommands
             Init = request.OmitsInit ? false : container.Init,
             HealthCheck = new HealthCheck { Test = ["NONE"] },
             Readiness = null,
+            PrimaryCheck = null,
             DrainPeriod = TimeSpan.Zero,
 
             // DNS resolves a host name, and labels can make a container a CSI driver or the target of a route.

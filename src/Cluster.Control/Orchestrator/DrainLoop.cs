@@ -1,8 +1,11 @@
+using Cluster.Control.Members;
+
 namespace Cluster.Control.Orchestrator;
 
 /// <summary>
 /// Moves tasks off drained nodes. A running task stays until its replacement is ready elsewhere
-/// (<see cref="TaskHandover"/>), but only up to a timeout, since the node has to become empty.
+/// (<see cref="TaskHandover"/>), but only up to a timeout, since the node has to become empty. A member waits without
+/// one while its limit allows no stop (<see cref="MemberSet"/>).
 /// <see cref="GlobalOrchestrator"/> handles global services, whose slots are tied to nodes. A job's task starts over.
 /// </summary>
 internal sealed class DrainLoop : IControlLoop
@@ -13,8 +16,12 @@ internal sealed class DrainLoop : IControlLoop
     /// </summary>
     private readonly SortedDictionary<SlotKey, (ClusterTime Since, ClusterTime Due)> _waiting = [];
 
+    /// <summary>The slots that wait for the limit on unavailable members.</summary>
+    private readonly SortedSet<SlotKey> _held = [];
+
     public void OnEvent(Change change, WorkQueue queue)
     {
+        if (_held.Count > 0 && MemberSet.MayChange(change)) queue.Slots.UnionWith(_held);
         switch (change)
         {
             case { After: NodeRecord after } when change.Before is not NodeRecord before || !NodeFacts.AreSame(before, after):
@@ -35,7 +42,11 @@ internal sealed class DrainLoop : IControlLoop
         }
     }
 
-    public void Reset() => _waiting.Clear();
+    public void Reset()
+    {
+        _waiting.Clear();
+        _held.Clear();
+    }
 
     public ReconcileResult Reconcile(WorkingTransaction transaction, WorkQueue queue, ReconcileContext context)
     {
@@ -62,6 +73,7 @@ internal sealed class DrainLoop : IControlLoop
         while (queue.Slots.Count > 0 && context.MayStart(TaskReplacement.Rows))
         {
             SlotKey slot = queue.Slots.Min;
+            _held.Remove(slot);
             if (ReconcileSlot(transaction, slot, context) is { } due)
                 _waiting[slot] = (_waiting.TryGetValue(slot, out (ClusterTime Since, ClusterTime) known) ? known.Since : context.Now, due);
             else
@@ -97,6 +109,14 @@ internal sealed class DrainLoop : IControlLoop
         string reason = $"node of {old.Id} is drained";
         bool mayStay = old is { DesiredState: TaskState.Running, Status.State: TaskState.Running } && !service.Spec.Mode.IsJob()
             && TaskHandover.IsAllowed(transaction) && RestartPolicyRules.WantsSuccessor(service, old);
+        bool isHeld = other is not { IsReady: true } && MemberSet.Of(transaction, service)?.FindDrainWait(old) is not null;
+        bool mayStartFirst = other is null && mayStay && UpdateFailureRules.PolicyOf(service).Order == UpdateOrder.StartFirst;
+        if (isHeld && !mayStartFirst)
+        {
+            _held.Add(slot);
+            return null;
+        }
+
         if (other is null && mayStay)
         {
             TaskReplacement.Beside(service, old, reason, context);

@@ -50,7 +50,11 @@ internal static class ReplicatedOrchestrator
 
     private static bool Empty(WorkingTransaction transaction, ServiceRecord service, IReadOnlyList<TaskRecord> taken, ReconcileContext context)
     {
-        foreach (int slot in ScaleDownOrder.SlotsToRemove(taken, taken.Count - service.Spec.Replicas))
+        // Operators remove the highest member from the application first.
+        IEnumerable<int> slots = service.Spec.HasMembers()
+            ? [.. taken.Skip(service.Spec.Replicas).Select(static task => task.Slot).Reverse()]
+            : ScaleDownOrder.SlotsToRemove(taken, taken.Count - service.Spec.Replicas);
+        foreach (int slot in slots)
         {
             if (!SlotChanges.GiveUp(transaction, service, slot, context)) return false;
         }

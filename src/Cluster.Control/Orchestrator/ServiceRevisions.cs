@@ -12,7 +12,7 @@ internal static class ServiceRevisions
     /// <summary>
     /// Starts an update, superseding an unfinished one, if the new spec needs new containers or changed constraints
     /// exclude the nodes of existing tasks. An in-place change leaves a running update and the rollback target as they
-    /// are, except for the replica count: a rollback does not undo scaling.
+    /// are, except for the replica count and the limit on unavailable members: a rollback undoes neither.
     /// </summary>
     public static ServiceRecord Change(WorkingTransaction transaction, ServiceRecord service, ServiceSpec spec)
     {
@@ -44,7 +44,7 @@ internal static class ServiceRevisions
         return changed with
         {
             PreviousSpec = service.PreviousSpec is { } previous
-                ? ScalingPolicy.WithNearest(previous with { Replicas = spec.Replicas }, spec.Replicas)
+                ? ScalingPolicy.WithNearest(previous.WithLimitsOf(spec), spec.Replicas)
                 : null,
         };
     }
@@ -172,7 +172,7 @@ internal static class ServiceRevisions
     }
 
     private static RevisionStamp StampOf(WorkingTransaction transaction, ServiceRecord service, ServiceSpec spec) =>
-        service.Spec with { Replicas = spec.Replicas } == spec ? service.Revision : Api.RevisionStamps.Of(transaction, service.Revision.Number + 1);
+        service.Spec.WithLimitsOf(spec) == spec ? service.Revision : Api.RevisionStamps.Of(transaction, service.Revision.Number + 1);
 
     private static UpdateStatus Begin(WorkingTransaction transaction, UpdateState state, string message) =>
         new() { State = state, StartedAt = transaction.Now, Message = message };

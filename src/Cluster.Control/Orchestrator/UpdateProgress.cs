@@ -11,7 +11,7 @@ internal sealed class UpdateProgress
 
     /// <summary>
     /// The slots without a task of the new template: first those whose task fitted nowhere, then those where nothing
-    /// runs, then the rest.
+    /// runs, then the rest, with the primary last.
     /// </summary>
     public IEnumerable<UpdateSlot> Outdated => _outdated;
 
@@ -97,7 +97,7 @@ internal sealed class UpdateProgress
         _outdated.Clear();
         _outdated.AddRange(bySlot.Where(static slot => slot.Old is { } old && TaskReplacement.HasNoPlace(old)));
         _outdated.AddRange(bySlot.Where(slot => !runs(slot.Old) && !(slot.Old is { } old && TaskReplacement.HasNoPlace(old))));
-        _outdated.AddRange(bySlot.Where(slot => runs(slot.Old)).OrderBy(static slot => slot.Old!.IsReady));
+        _outdated.AddRange(bySlot.Where(slot => runs(slot.Old)).OrderBy(static slot => (slot.Old!.IsReady, slot.Old.Status.IsPrimary)));
     }
 
     /// <summary>Whether the time is in the future. If so, it is also noted as a time to check again.</summary>

@@ -1,5 +1,6 @@
 using Cluster.Control.Allocator;
 using Cluster.Control.Api;
+using Cluster.Control.Members;
 using Cluster.Control.Scaling;
 using Cluster.Control.Scheduler;
 using Cluster.Model.Hashing;
@@ -35,7 +36,7 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
     private readonly SortedDictionary<ServiceId, ClusterTime> _due = [];
 
     /// <summary>
-    /// Services that wait for another service, or whose new task fits nowhere, not even in the old task's place. Any
+    /// Services that wait for another service or a member, or whose new task fits nowhere, not even in the old task's place. Any
     /// node change may unblock the latter.
     /// </summary>
     private readonly SortedSet<ServiceId> _blocked = [];
@@ -102,6 +103,7 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
     /// </summary>
     private static bool IsNews(TaskRecord? before, TaskRecord? after) =>
         before is null || after is null || before.DesiredState != after.DesiredState || before.IsReady != after.IsReady
+        || before.Status.IsPrimary != after.Status.IsPrimary
         || (before.Status.State != after.Status.State && after.Status.State >= TaskState.Ready)
         || (before.Status.State <= TaskState.Pending && before.Status.Error != after.Status.Error);
 
@@ -161,6 +163,13 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
 
         // Without tasks nothing is outdated, but the new version has not shown yet that it works.
         if (update.State == UpdateState.Updating && (service.Gate is not null || ScalingRules.NeedsTestTask(service))) return true;
+        if (FindPrimaryDeadline(transaction, service, context) is { } deadline)
+        {
+            if (context.Now >= deadline) return Fail(transaction, service, goesBack, ServiceHealth.NoPrimary, context);
+            LookAgain(service.Id, deadline);
+            return true;
+        }
+
         if (responses?.HoldsCompletion(service, context.Now) == true) return AwaitResponses(service, context);
         if (responses?.FindOutage() is { } outage) return Pause(service, outage, context, UpdateCause.Responses);
         if (GlobalOrchestrator.KeepsUnwanted(service) && _slots.Slots.Any(static slot => slot.IsUnwanted)
@@ -178,6 +187,14 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
         return kept == 0 ? Complete(service, update with { Warning = responses?.DescribeDoubt() ?? update.Warning }, context)
             : Pause(service,
                 $"{kept} of {_slots.Slots.Count} tasks keep running unchanged, because their replacements failed: {update.Message}", context);
+    }
+
+    /// <summary>Returns until when an update that has replaced all members waits for a primary, or null if it need not.</summary>
+    private ClusterTime? FindPrimaryDeadline(StoreView view, ServiceRecord service, ReconcileContext context)
+    {
+        if (service.Spec.Container.PrimaryCheck is null || view.HealthOf(service) is not { LacksPrimary: true } health) return null;
+        ClusterTime since = ClusterTime.Later(service.Update!.StartedAt, health.ReadyTasks.Max(static task => task.Status.Since));
+        return ClusterTime.Later(since + (UpdateFailureRules.PolicyOf(service).ProgressDeadline ?? context.Options.UpdateTimeout), _isHeardBy);
     }
 
     private void LookAgain(ServiceId service, ClusterTime? at)
@@ -234,6 +251,16 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
                 }
             }
 
+            // Another member may have failed while the new task was prepared.
+            if (isReplaced && !task.IsReady && MemberSet.Of(transaction, service)?.HoldsStop(service, _slots.Slots, old) == true)
+            {
+                _blocked.Add(service.Id);
+                if (policy.Order == UpdateOrder.StartFirst) continue; // its next start would not wait
+                TaskReplacement.Retire(task, context);
+                _slots.Set(i, slot with { New = null });
+                continue;
+            }
+
             bool hasFailed = slot.PrePull is { } failed && PrePull.HasFailed(failed);
             bool mayWait = isStartFirst || (isGoingOn && task.DesiredState == TaskState.Ready && TaskHandover.IsAllowed(transaction));
             if (!isReplaced && !hasFailed && mayWait)
@@ -269,6 +296,9 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
     }
 
     private bool IsInTheWay(StoreView view, ServiceRecord service, TaskRecord task, TaskRecord old) =>
+        (task.Status.Cause == TaskCause.AwaitingAddress && old.HoldsNode()) || FitsInPlace(view, service, task, old);
+
+    private bool FitsInPlace(StoreView view, ServiceRecord service, TaskRecord task, TaskRecord old) =>
         TaskReplacement.HasNoPlace(task) && old.HoldsNode()
         && caches.Load.Find(old.NodeId) is { } node && view.GetTemplate(task.Template) is { } template
         && (task.Status.State != TaskState.New
@@ -288,15 +318,24 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
 
         if (progress.Outdated.Any() && ResponsesOf(service)?.HoldsNextStep(service, context.Now) == true) return AwaitResponses(service, context);
         int free = progress.MayExchange;
+        HashSet<int> begun = [.. _slots.Slots.Where(static slot => slot is { New: not null, Old: not null }).Select(static slot => slot.Number)];
+        MemberSet? members = free > 0 && progress.Outdated.Any() ? MemberSet.Of(transaction, service) : null;
         foreach (UpdateSlot slot in progress.Outdated)
         {
             TaskRecord old = slot.Old ?? slot.Ended!;
             bool isWaitedFor = !TaskReplacement.HasNoPlace(old);
             if (isWaitedFor && free-- <= 0) return true;
+            if (members?.HoldsStart(service, _slots.Slots, old, begun) == true)
+            {
+                _blocked.Add(service.Id);
+                return true;
+            }
+
             if (!context.HasRoom(TaskReplacement.Rows)) return false;
             bool isBeside = Runs(old) && (TaskHandover.IsAllowed(transaction)
                 || (policy.Order == UpdateOrder.StartFirst && old.Template != service.Template));
             TaskReplacement.ToNewTemplate(transaction, service, old, isBeside, context);
+            begun.Add(slot.Number);
         }
 
         return true;

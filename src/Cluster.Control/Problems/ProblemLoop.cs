@@ -112,6 +112,7 @@ public sealed class ProblemLoop(StoreView start)
             .. OfServices(CrashRules.FindOutOfMemory),
             .. OfServices(CrashRules.FindCrashLoop),
             .. OfServices(ReplicaRules.Find),
+            .. MemberRules.Find(situation),
             .. OfServices(JobRules.FindOverdue),
             BackupRules.FindOmissions(situation),
             .. OfServices(RequestRules.Find),

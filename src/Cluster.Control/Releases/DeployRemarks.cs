@@ -1,5 +1,6 @@
 using Cluster.Control.Api;
 using Cluster.Control.Import;
+using Cluster.Control.Members;
 using Cluster.Control.Routes;
 using Cluster.Control.Volumes;
 using Cluster.Traefik;
@@ -26,9 +27,13 @@ public sealed record DeployRemarks(IReadOnlyList<string> Warnings, IReadOnlyList
                 .. deployment.Notes,
                 .. services.SelectMany(service => OfVolumes(view, service).Concat(OfNewTasks(view, service))),
                 .. OfRoutes(view, services, seesAll),
+                .. file.Services.SelectMany(service => MemberRemarks.OfIgnoredAddress(view, service)),
                 .. unhealthy,
             ],
-            [.. OfDependencies(view, services.SelectMany(static service => service.DependsOn))]
+            [
+                .. OfDependencies(view, services.SelectMany(static service => service.DependsOn)),
+                .. services.SelectMany(service => MemberRemarks.NotesOf(view, service)),
+            ]
         );
     }
 
@@ -58,7 +63,7 @@ public sealed record DeployRemarks(IReadOnlyList<string> Warnings, IReadOnlyList
         IEnumerable<string> ofNewTasks = isScaling ? [] : OfNewTasks(view, after);
         return new(
             [.. kept, .. ofVolumes, .. ofNewTasks, .. OfRoutes(view, isScaling ? [] : [after], seesAll)],
-            [.. OfDependencies(view, after.DependsOn.Except(before?.DependsOn ?? []))]
+            [.. OfDependencies(view, after.DependsOn.Except(before?.DependsOn ?? [])), .. MemberRemarks.NotesOf(view, after)]
         );
     }
 

@@ -173,6 +173,18 @@ public static class ReleaseJudge
 
                 dueAt = ReconcileResult.Earlier(dueAt, deadline);
             }
+
+            if (rollout.Health.LacksPrimary)
+            {
+                ClusterTime started = rollout.Health.ReadyTasks.Max(static task => task.Status.Since);
+                ClusterTime deadline = ClusterTime.Later(since, started) + timeout;
+                if (now >= deadline)
+                {
+                    return Failure(rollout, $"after {GoDuration.Format(timeout)} {ServiceHealth.NoPrimary}");
+                }
+
+                dueAt = ReconcileResult.Earlier(dueAt, deadline);
+            }
         }
 
         return new(ReleaseState.Deploying, DueAt: dueAt);

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Cluster.Control.Members;
 using Cluster.Control.Volumes;
 
 namespace Cluster.Control.Scheduler;
@@ -130,13 +131,23 @@ public static class RebalancePlan
             BringsVolumes = targets is not null };
         CandidateRanking ranking = new(load, service.Id, now, view.Cluster?.Spec.TaskHistoryLimit ?? -1) { Leaving = Nothing };
         NodesByLabel branches = filters.FindAvailable();
-        SpreadByPreference nodes = new(load, branches, ranking, filters.FindNear(), node => filters.Check(view, node, 0) == FilterResult.Fits);
+        ICandidateSource nodes =
+            new SpreadByPreference(load, branches, ranking, filters.FindNear(), node => filters.Check(view, node, 0) == FilterResult.Fits);
+        IReadOnlyList<ServiceRecord> memberSet = MemberSet.ServicesOf(view, service);
+        Func<NodeId, int> members = MemberCandidates.CounterOf(memberSet.Count > 1 ? memberSet : [], load);
+        nodes = new MemberCandidates(former: null, nodes, members);
         NodeInfo? best = null;
         while (best is null && nodes.TryTake(out NodeInfo node))
             if (node == home || (filters.Check(view, node, ranking.ActiveOn(node.Id)) == FilterResult.Fits
                 && targets?.FindObstacle(node.Id) is null))
                 best = node;
         if (best is null || best == home) return null;
+        if (members(home.Id) > members(best.Id))
+        {
+            string group = $"group {service.Spec.Members.Group}";
+            return (best, Compare(home.Node!.Spec.Name, members(home.Id) + 1, best.Node!.Spec.Name, members(best.Id), group));
+        }
+
         if (branches.Find(home.Id) is not { } homeBranch || branches.Find(best.Id) is not { } bestBranch) return null;
 
         // Compare as the scheduler does: by the spread labels, then by node.

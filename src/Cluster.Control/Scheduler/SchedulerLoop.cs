@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using Cluster.Control.Allocator;
+using Cluster.Control.Members;
 using Cluster.Control.Orchestrator;
 using Cluster.Control.Volumes;
 using TaskStatus = Cluster.Model.Objects.TaskStatus;
@@ -17,6 +19,9 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
     private readonly NodeOrdinals _ordinals = new();
     private readonly RankingCache _rankings = new(caches.Load);
 
+    /// <summary>The services with a task that fits on a node, but cannot have its address yet.</summary>
+    private readonly SortedSet<ServiceId> _awaitingAddress = [];
+
     /// <summary>Spares the search for returning nodes while there are none.</summary>
     private ClusterTime _mayWaitUntil;
 
@@ -26,12 +31,19 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
         _mayWaitUntil = default;
         _groups.Clear();
         _groupOf.Clear();
+        _awaitingAddress.Clear();
         _ordinals.Clear();
         _rankings.Clear();
     }
 
     public void OnEvent(Change change, WorkQueue queue)
     {
+        if (_awaitingAddress.Count > 0 && (change.Table is Table.AddressClaims or Table.SlotAddresses || MemberSet.MayChange(change)))
+        {
+            queue.Services.UnionWith(_awaitingAddress);
+            _awaitingAddress.Clear();
+        }
+
         switch (change.Table)
         {
             case Table.Tasks:
@@ -247,7 +259,8 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
         NodeFilters filters = group.Filters ??=
             new(transaction, service, template, group.Key.Slot) { Load = caches.Load, SlotNode = group.Key.SlotNode };
         bool isOfSlots = filters.Volumes.IsOfEachSlot || filters.HasOtherData || (!filters.Volumes.IsEmpty && VolumeClaims.AreKept(transaction));
-        if (filters.SlotNode.IsNone && group.Key.Slot == 0 && isOfSlots)
+        IReadOnlyList<ServiceRecord> memberSet = MemberSet.ServicesOf(transaction, service);
+        if (filters.SlotNode.IsNone && group.Key.Slot == 0 && (isOfSlots || memberSet.Count > 1 || LacksAddresses()))
         {
             Divide(transaction, group);
             return false;
@@ -262,6 +275,14 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
             : null;
         ICandidateSource source = !filters.OnlyNode.IsNone ? new OneCandidate(caches.Load.Find(filters.OnlyNode))
             : homes ?? _rankings.Find(service, ranking) ?? Spread();
+        if (memberSet.Count > 0 && filters.OnlyNode.IsNone && homes is null && group.Key.Slot > 0 && group.Queue.Count == 1)
+        {
+            NodeId former = MemberCandidates.FindFormerNode(transaction, transaction.GetTask(group.Queue.Min.Id)!);
+            Func<NodeId, int> members = MemberCandidates.CounterOf(memberSet.Count > 1 ? memberSet : [], caches.Load);
+            source = new MemberCandidates(caches.Load.Find(former) is { IsAvailable: true } known ? known : null, source, members);
+        }
+
+        group.AddressWait = null;
         TaskStatus assigned = new() { State = TaskState.Assigned, Since = context.Now, Message = "scheduler assigned task to node" };
         bool hasSkipped = false;
         while (CanGoOn() && source.TryTake(out NodeInfo node))
@@ -274,12 +295,27 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
             }
 
             PendingTask next = group.Queue.Min;
-            group.Queue.Remove(next);
             TaskRecord task = transaction.GetTask(next.Id)!;
+            ValueList<AttachedAddress> addresses = task.Addresses;
+            if (SlotAddresses.AreLacking(task, template))
+            {
+                if (!context.HasRoom(1 + filters.Ports.Count + SlotAddresses.RowsOf(template))) return SkipRanking();
+                group.AddressWait = SlotAddresses.FindWait(transaction, service, task, template);
+                if (group.AddressWait is not null)
+                {
+                    _awaitingAddress.Add(service.Id);
+                    Join(group);
+                    return SkipRanking();
+                }
+
+                addresses = SlotAddresses.Take(service, task, template, context);
+            }
+
+            group.Queue.Remove(next);
             ValueList<ExpectedVolume> data = VolumeExpectations.Of(transaction, node.Id, filters.Volumes.All);
             if (filters.Data.Paths.Count > 0) data = [.. data, .. PathClaims.ExpectedOn(transaction, node.Node!, filters.Data.Paths)];
-            Assign(task, task with { NodeId = node.Id, HostPorts = ports, Generic = filters.TakeGeneric(node), Volumes = data, Status = assigned },
-                context);
+            TaskRecord placed = task with { NodeId = node.Id, HostPorts = ports, Addresses = addresses, Volumes = data, Status = assigned };
+            Assign(task, placed with { Generic = filters.TakeGeneric(node) }, context);
             filters.Csi.Take(transaction, next.Id, node.Node!, context);
             source.Return(node);
         }
@@ -289,6 +325,15 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
         return true;
 
         bool CanGoOn() => group.Queue.Count > 0 && context.HasRoom(1 + filters.Ports.Count);
+
+        bool LacksAddresses() => group.Queue.Any(pending => SlotAddresses.AreLacking(transaction.GetTask(pending.Id)!, template));
+
+        // A node was taken from the ranking and not returned.
+        bool SkipRanking()
+        {
+            _rankings.Clear();
+            return true;
+        }
 
         ICandidateSource Spread()
         {
@@ -329,15 +374,17 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
     /// </summary>
     private ClusterTime? Tell(WorkingTransaction transaction, PlacementGroup group, ReconcileContext context, ImmutableArray<Report>.Builder reports)
     {
-        string explanation = group.Filters?.Hold ?? group.Explain(caches.Load);
+        string explanation = group.AddressWait?.Text ?? group.Filters?.Hold ?? group.Explain(caches.Load);
         ClusterTime? again = null;
         if (explanation != group.Explanation)
         {
             ClusterTime notBefore = group.ExplainedAt + context.Options.ExplanationPeriod;
-            if (group.Explanation.Length == 0 || context.Now >= notBefore)
+            // An update waits for the cause that is written with this text.
+            if (group.Explanation.Length == 0 || context.Now >= notBefore || group.AddressWait is not null)
             {
                 (group.Explanation, group.ExplainedAt, group.MustTell) = (explanation, context.Now, true);
-                reports.Add(new("scheduler", group.Filters!.ServiceName, $"{group.Waiting.Count} tasks pending: {explanation}"));
+                if (group.AddressWait?.Cause != TaskCause.AwaitingAddress)
+                    reports.Add(new("scheduler", group.Filters!.ServiceName, $"{group.Waiting.Count} tasks pending: {explanation}"));
             }
             else
             {
@@ -347,6 +394,7 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
 
         if (!group.MustTell) return again;
         TaskCause cause = transaction.Storable(group.Filters is { Hold: null, Data.IsMoving: true } ? TaskCause.AwaitingVolume : default);
+        cause = group.AddressWait?.Cause ?? cause;
         foreach (PendingTask pending in group.Waiting)
         {
             if (transaction.GetTask(pending.Id) is not { } task || task.Status.Error == group.Explanation) continue;

@@ -1,3 +1,4 @@
+using Cluster.Control.Members;
 using Cluster.Control.Orchestrator;
 using Cluster.Control.Scheduler;
 
@@ -184,10 +185,11 @@ internal sealed class MoveAndFailoverSteps(WorkingTransaction view, NodeSet load
         }
     }
 
-    /// <summary>The replicas of a service stop for their moves one after the other.</summary>
+    /// <summary>Members obey their limit. The replicas of another service stop for their moves one after the other.</summary>
     private bool MayStop()
     {
-        foreach (ServiceRecord service in group.Services(view))
+        if (MemberSet.Of(view, group.Services(view)).Any(set => set.FindWait(group.Slots) is not null)) return false;
+        foreach (ServiceRecord service in group.Services(view).Where(service => MemberSet.ServicesOf(view, service).Count == 0))
         {
             foreach (VolumeClaim claim in view.VolumeClaimsOfService(service.Spec.Name))
             {

@@ -103,18 +103,20 @@ internal sealed class VolumeTargets
     }
 
     /// <summary>
-    /// Returns the best node, or says why there is none. Nodes that have copies come first, and then those to which
-    /// the scheduler would spread the services.
+    /// Returns the best node, or says why there is none. Nodes without another member come first, then those that have
+    /// copies, and then those to which the scheduler would spread the services.
     /// </summary>
     public Result<NodeId> Choose()
     {
         if (FindPin() is { } pin) return ClusterError.FailedPrecondition(pin);
         VolumeRecord[] volumes = _group.Records(_view);
+        ServiceRecord[] members = [.. _users.SelectMany(user => Members.MemberSet.ServicesOf(_view, user.Service))];
         List<string> obstacles = [];
         foreach (NodeInfo node in _load.Nodes.Where(node => node.Node is not null && node.Id != _group.Home)
             .OrderBy(node => !volumes.Any(volume => volume.WantedNode == node.Id))
             .ThenBy(static node => !node.IsAvailable)
             .ThenBy(node => volumes.Any(volume => volume.FailedNode == node.Id))
+            .ThenBy(node => members.Sum(service => CountOn(service, node.Id)))
             .ThenByDescending(node => volumes.Count(volume => volume.Move?.Source == node.Id
                 || volume.FindHolder(node.Id) is { Copy: not null, IsLeaving: false }))
             .ThenBy(node => volumes.Any(static volume => volume.HasCopies)

@@ -22,7 +22,7 @@ public static class VolumeTexts
                 $"is being prepared for copies on {home}; its tasks restart once",
             { Move.IsFailover: true } => $"fails over from {home} to {to}, which restores the newest copy{bytes}",
             { Phase: VolumePhase.Copying, IsDone: true } =>
-                $"moves from {home} to {to}: copied, waits for the move of another replica",
+                $"moves from {home} to {to}: copied, {FindHold(view, volume) ?? "waits for the move of another replica"}",
             { Phase: VolumePhase.Copying } => $"moves from {home} to {to}: copying while it is in use{bytes}",
             { Phase: VolumePhase.Stopping } => $"moves from {home} to {to}: its tasks stop",
             { Move: not null } => $"moves from {home} to {to}: copying the rest{bytes}",
@@ -109,6 +109,12 @@ public static class VolumeTexts
         .Select(static claim => claim.Key.Service).Distinct();
 
     public static string NameOf(StoreView view, NodeId node) => view.GetNode(node)?.Name ?? "a node that was removed";
+
+    private static string? FindHold(StoreView view, VolumeRecord volume) =>
+        view.TasksOfNode(volume.NodeId)
+            .FirstOrDefault(task => task.Hold.Length > 0 && VolumeGroup.RecordsOf(view, task).Any(own => own.Id == volume.Id)) is { } held
+            ? $"but {held.Hold}"
+            : null;
 
     private static string Describe(ReplicaHealth replica)
     {

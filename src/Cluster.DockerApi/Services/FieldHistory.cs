@@ -38,6 +38,7 @@ internal static class FieldHistory
         (Swap, 52),
         (Container + "DrainPeriod", Clusters),
         (Container + "Readiness", Clusters),
+        (Container + "PrimaryCheck", Clusters),
         (Container + Model.Volumes.MountData.FieldName, Clusters),
         ("Mode.ReplicatedJob.Schedule", Clusters),
         ("Mode.GlobalJob.Schedule", Clusters),
@@ -46,6 +47,7 @@ internal static class FieldHistory
         ("RollbackConfig.ProgressDeadline", Clusters),
         ("DependsOn", Clusters),
         ("Routes", Clusters),
+        ("Members", Clusters),
     ];
 
     private static readonly string[] PortFields = ["Affinity", "Policy", "HostIp"];
@@ -88,6 +90,7 @@ internal static class FieldHistory
         KeepInMounts(sent, present, version);
         KeepStrategy(sent, present);
         KeepNetworkCheck(sent, present);
+        KeepAddresses(sent, present);
         JsonObject[] before = [.. HolderOf(present, Ports).Objects("Ports")];
         foreach (JsonObject port in HolderOf(sent, Ports).Objects("Ports"))
         {
@@ -101,6 +104,14 @@ internal static class FieldHistory
     {
         string protocol = $"{port.Field("Protocol")}".ToLowerInvariant();
         return $"{port.Field("TargetPort")}/{(protocol.Length > 0 ? protocol : "tcp")}";
+    }
+
+    private static void KeepAddresses(JsonObject sent, JsonObject present)
+    {
+        const string Networks = Template + "Networks";
+        JsonObject[] before = [.. HolderOf(present, Networks).Objects("Networks")];
+        foreach (JsonObject network in HolderOf(sent, Networks).Objects("Networks"))
+            Copy("IPv4Address", Array.Find(before, other => $"{other["Target"]}" == $"{network.Field("Target")}"), network);
     }
 
     /// <summary>Docker's client drops the key with which a Compose file sets an HTTP or TCP check.</summary>

@@ -95,6 +95,7 @@ internal sealed class ServiceRoutes(NodeConnection node, RegistryLogins logins)
                 (spec, warning) = await PinAsync(spec, service.Spec.ToModel(), call.Ct);
                 UpdateServiceRequest update = new() { ServiceId = service.Id, Spec = spec.ToProto(), ClientNotes = NotesOf(body, call) };
                 update.RemoveReadiness = service.Spec.Container.Readiness is not null && spec.Container.Readiness is null;
+                update.RemoveMemberSettings = true;
                 await ServiceVersions.ChangeAsync(node, service, version, async present =>
                 {
                     UpdateServiceResponse updated = await node.ChangeAsync(

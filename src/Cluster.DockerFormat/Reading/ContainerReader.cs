@@ -47,6 +47,7 @@ public static class ContainerReader
             ],
             HealthCheck = HealthCheckOf(json.ObjectOrNull("Healthcheck")),
             Readiness = HealthCheckOf(json.ObjectOrNull("Readiness")),
+            PrimaryCheck = HealthCheckOf(json.ObjectOrNull("PrimaryCheck")),
         };
     }
 

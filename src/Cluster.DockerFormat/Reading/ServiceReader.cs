@@ -37,6 +37,7 @@ public static class ServiceReader
             ForceUpdate = template.Number("ForceUpdate"),
             Update = ReadUpdate(json.ObjectOrNull("UpdateConfig")),
             Rollback = ReadUpdate(json.ObjectOrNull("RollbackConfig")),
+            Members = ReadMembers(json.Object("Members")),
             Routes = [.. json.Texts("Routes").Select(static text => RouteSyntax.Parse(text).OrRefuse("Routes"))],
             DependsOn = [.. json.Map("DependsOn").Items.Select(
                 pair => new ServiceDependency(pair.Key, PolicyNames.ParseDependency(pair.Value).OrRefuse("DependsOn")))],
@@ -60,6 +61,13 @@ public static class ServiceReader
             ? $"Networks is discarded, because TaskTemplate.Networks is given: add {string.Join(", ", unused)} there"
             : null;
     }
+
+    private static MemberPolicy ReadMembers(JsonFields json) => new() { Group = json.Text("Group"), MaxUnavailable = json.Count("MaxUnavailable") };
+
+    private static Model.Addresses.NetworkAddress ReadAddress(string text) =>
+        Model.Addresses.NetworkAddress.TryParse(text, out Model.Addresses.NetworkAddress address) || text.Length == 0
+            ? address
+            : throw ApiException.Invalid($"IPv4Address: '{text}' is not an address, such as 10.0.1.5");
 
     private static ScalingPolicy? ReadScaling(JsonFields? json) => json is null ? null : new()
     {
@@ -162,7 +170,7 @@ public static class ServiceReader
             string target = attachment.Text("Target");
             ValueList<string> aliases = attachment.Texts("Aliases");
             if (NodeNetworks.ModeOf(target) is { } mode) spec = spec with { Network = mode };
-            else networks.Add(new NetworkAttachment(target, default, aliases));
+            else networks.Add(new NetworkAttachment(target, default, aliases) { Address = ReadAddress(attachment.Text("IPv4Address")) });
         }
 
         return spec with { Networks = networks.ToValueList() };

@@ -5,6 +5,7 @@ using Cluster.Control.Api;
 using Cluster.Control.Releases;
 using Cluster.Control.Scheduler;
 using Cluster.Manager.StackOperations;
+using Cluster.Model.Members;
 using Cluster.Model.Objects;
 using Cluster.Store;
 using Grpc.Core;
@@ -61,6 +62,7 @@ internal sealed partial class ControlService
         Model.Specs.ServiceSpec? before = control.Committed.Current.GetService(id)?.Spec;
         if (before?.Container.Readiness is { } readiness && spec.Container.Readiness is null && !request.RemoveReadiness)
             spec = spec with { Container = spec.Container with { Readiness = readiness } };
+        if (before is not null && !request.RemoveMemberSettings) spec = spec.KeepingMemberSettings(before);
         ServiceRecord service = (await control.SubmitAsync(
             ActorOf(context), requestId, ServiceCommands.UpdateRequest,
             tx => new ServiceOrders(tx, NotesOf(request.ClientNotes), ids).Update(id, request.Version, spec, request.ReleaseVolumes),
@@ -136,6 +138,17 @@ internal sealed partial class ControlService
         Problem = Cluster.Control.Volumes.VolumeProblems.Of(view, claim),
         IsServiceThere = view.FindServiceByName(claim.Key.Service) is not null,
     };
+
+    public override Task<CheckNodeMembersResponse> CheckNodeMembers(CheckNodeMembersRequest request, ServerCallContext context) =>
+        ReadAsync(context, view =>
+        {
+            Control.Members.NodeMembers members = new(view, Lookup.Node(view, request.Node, self).OrThrow());
+            return new CheckNodeMembersResponse
+            {
+                Obstacle = members.FindRestartObstacle(request.KeepsTasks) ?? "",
+                DrainWarnings = { members.DescribeDrain() },
+            };
+        });
 
     public override Task<ExplainPlacementResponse> ExplainPlacement(ExplainPlacementRequest request, ServerCallContext context) =>
         ReadAsync(context, view => new ExplainPlacementResponse

@@ -39,6 +39,7 @@ internal static class ChangeCheck
 
             // These follow from the records above.
             TaskTemplate or Revision or AddressClaim or PublishedPort or PortClaim or RestartHistory => true,
+            Model.Members.SlotAddress => true,
             ClusterRecord => true,
             _ => false,
         };

@@ -15,7 +15,7 @@ internal static class FieldTable
             ["ServiceSpec"] = new(
                 "name labels mode replicas container resources restart placement network ports log_driver "
                     + "force_update networks endpoint_mode update rollback max_concurrent schedule depends_on routes "
-                    + "scaling"
+                    + "scaling member_group max_unavailable"
             ),
             ["TaskTemplate"] = new("id meta container resources network ports log_driver force_update networks"),
             ["Meta"] = new("created_version version created_at_ticks updated_at_ticks"),
@@ -23,7 +23,7 @@ internal static class FieldTable
                 "image command args env hostname working_directory user groups labels mounts read_only_root init "
                     + "tty stop_signal stop_grace_period_ticks capability_add capability_drop hosts dns_servers "
                     + "dns_search dns_options sysctls ulimits oom_score_adj files health_check readiness drain_period_ticks "
-                    + "privileges open_stdin one_off"
+                    + "privileges open_stdin one_off primary_check"
             ),
             ["OneOffOrigin"] = new("service_id service slot labels"),
             ["Mount"] = new(
@@ -48,7 +48,7 @@ internal static class FieldTable
             ["ImagePlatform"] = new("os architecture"),
             ["PortSpec"] = new("protocol target_port published_port mode client_affinity local_only loopback_only"),
             ["LogDriver"] = new("name options"),
-            ["NetworkAttachment"] = new("name id aliases"),
+            ["NetworkAttachment"] = new("name id aliases ipv4_address"),
             ["UpdatePolicy"] = new(
                 "parallelism delay_ticks failure_action monitor_ticks max_failure_ratio order "
                     + "progress_deadline_ticks strategy steps pause_ticks"
@@ -115,7 +115,7 @@ internal static class FieldTable
             ["CreateServiceRequest"] = new("request_id spec client_notes"),
             ["ClientNotes"] = new("notes"),
             ["UpdateServiceRequest"] = new(
-                "request_id service_id version spec release_volumes remove_readiness client_notes"
+                "request_id service_id version spec release_volumes remove_readiness remove_member_settings client_notes"
             ),
             ["RollbackServiceRequest"] = new("request_id service_id version revision"),
             ["SteerUpdateRequest"] = new("request_id service_id action"),

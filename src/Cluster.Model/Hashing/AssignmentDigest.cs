@@ -187,6 +187,7 @@ public static class AssignmentDigest
         if (task.IsOnlyRouted) hash.Add("only routed");
         if (task.CanaryShare > 0) hash.Add((long)task.CanaryShare);
         if (task.Absence != EndpointAbsence.None) hash.Add($"absence {(int)task.Absence}");
+        if (task.Role != Members.MemberRole.None) hash.Add($"role {(int)task.Role}");
         return Finish(hash);
     }
 
@@ -242,6 +243,7 @@ public static class AssignmentDigest
             hash.Add(network.Name);
             hash.Add(network.Id.Value);
             hash.Add(network.Aliases);
+            if (!network.Address.IsNone) hash.Add(network.Address.Value);
         }
     }
 

@@ -36,6 +36,9 @@ public static class TemplateHash
         if (!container.Secrets.IsEmpty) AddSecrets(hash, container.Secrets);
         if (container.HealthCheck is { } check) AddCheck(hash, "health check", check);
         if (container.Readiness is { } readiness) AddCheck(hash, "readiness check", readiness);
+        if (container.PrimaryCheck is { } primary) AddCheck(hash, "primary check", primary);
+        foreach (NetworkAttachment attachment in networks)
+            if (!attachment.Address.IsNone) hash.Add($"address {attachment.Address} on {attachment.Name}");
         if (container.DrainPeriod is { } drain) AddDrainPeriod(hash, drain);
         if (container.Privileges is var privileges && privileges != new Privileges()) AddPrivileges(hash, privileges);
         if (resources.SwapBytes is { } swap) AddSwap(hash, swap);

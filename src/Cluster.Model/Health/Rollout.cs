@@ -145,6 +145,11 @@ public sealed class Rollout
             return GivenUp is null || mayGetTask ? RolloutStage.Progressing : RolloutStage.GivenUp;
         }
 
+        if (Health.LacksPrimary)
+        {
+            return RolloutStage.Progressing;
+        }
+
         if (Service.FirstResponse is null || _goal.IsScaling || Health.Running == 0)
         {
             return RolloutStage.Reached;

@@ -12,7 +12,7 @@ public sealed record RolloutGoal(int Revision)
 
     /// <summary>Whether two specs differ at most by scaling and restarts.</summary>
     public static bool IsSameVersion(ServiceSpec one, ServiceSpec other) =>
-        one with { Replicas = other.Replicas, ForceUpdate = other.ForceUpdate } == other;
+        one.WithLimitsOf(other) with { ForceUpdate = other.ForceUpdate } == other;
 }
 
 /// <summary>Where a service is on its way to a <see cref="RolloutGoal"/>.</summary>

@@ -13,6 +13,8 @@ public sealed record ServiceHealth
     /// <summary>How long a task without a check must run. One that exits at once has not worked.</summary>
     public static readonly TimeSpan StableFor = TimeSpan.FromSeconds(2);
 
+    public const string NoPrimary = "no task passes the primary check";
+
     private const int MaxFaults = 3;
 
     public required ServiceRecord Service { get; init; }
@@ -48,6 +50,9 @@ public sealed record ServiceHealth
     /// <summary>Whether the service is past its first start, so that somebody may miss its tasks.</summary>
     public bool HasStarted { get; private init; }
 
+    /// <summary>Whether tasks are ready, but none gets the service's traffic. In a group, another service may have the primary.</summary>
+    public bool LacksPrimary { get; private init; }
+
     public bool IsUp => State is HealthState.Ready or HealthState.Finished;
 
     /// <summary>The ready tasks, one for each slot that has one.</summary>
@@ -72,6 +77,12 @@ public sealed record ServiceHealth
             Faults = Rank(faulty.CountBy(static slot => slot.Fault!)),
             HasStarted = slots.Any(slot => IsPastFirstStart(service, slot)),
         };
+        if (IsWithoutPrimary(service, slots))
+        {
+            CountedFault fault = new(new(FaultCause.Program, NoPrimary), health.Running);
+            health = health with { LacksPrimary = true, Faults = [fault, .. health.Faults.Take(MaxFaults - 1)] };
+        }
+
         return health with { State = health.Judge(), Condition = health.ConditionOf(service) };
     }
 
@@ -80,6 +91,19 @@ public sealed record ServiceHealth
     {
         string state = State.ToString().ToLowerInvariant();
         return Faults is [var first, ..] && !IsUp ? $"{state}: {first.Fault.Describe()}" : state;
+    }
+
+    private static bool IsWithoutPrimary(ServiceRecord service, SlotHealth[] slots)
+    {
+        if (service.Spec is not { Container.PrimaryCheck: not null, Members.Group: "" })
+        {
+            return false;
+        }
+
+        // Tasks from before the check was added take all connections.
+        bool isCheckNew = service.PreviousSpec is { Container.PrimaryCheck: null };
+        TaskRecord[] ready = [.. slots.Select(static slot => slot.Running).OfType<TaskRecord>()];
+        return ready.Length > 0 && !Array.Exists(ready, task => task.Status.IsPrimary || (isCheckNew && task.Template != service.Template));
     }
 
     private static SlotHealth[] SlotsOf(ServiceRecord service, IEnumerable<TaskRecord> tasks, ClusterNodes nodes)
@@ -137,6 +161,11 @@ public sealed record ServiceHealth
             return isFailing && Running == 0 ? HealthState.Down : HealthState.Starting;
         }
 
+        if (LacksPrimary)
+        {
+            return HealthState.Down;
+        }
+
         if (Available >= Wanted)
         {
             return HealthState.Ready;
@@ -161,6 +190,7 @@ public sealed record ServiceHealth
             { Update.IsGoingOn: true } => ServiceCondition.Updating,
             _ when Wanted == 0 => service.Spec.Scaling is null ? ServiceCondition.NoTasks : ServiceCondition.Idle,
             _ when Completed >= Wanted => ServiceCondition.Completed,
+            _ when LacksPrimary => ServiceCondition.NotRunning,
             _ when Available >= Wanted => ServiceCondition.Running,
             _ when HasOwnFault => Running > 0 ? ServiceCondition.Degraded : ServiceCondition.NotRunning,
             _ => Faults.IsEmpty ? ServiceCondition.Starting : ServiceCondition.Waiting,

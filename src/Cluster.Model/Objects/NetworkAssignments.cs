@@ -95,8 +95,10 @@ public sealed record TaskEndpoint
     /// <summary>See <see cref="TaskTraffic.CanaryShare"/>.</summary>
     public int CanaryShare { get; init; }
 
-    /// <summary>See <see cref="TaskStatus.IsOpening"/>.</summary>
+    /// <summary>Whether peers find the task although it takes no connections: a member, or see <see cref="TaskStatus.IsOpening"/>.</summary>
     public bool IsOpening { get; init; }
+
+    public Members.MemberRole Role { get; init; }
 
     /// <summary>The host name that the container was given, with placeholders filled in; empty: none.</summary>
     public string Hostname { get; init; } = "";

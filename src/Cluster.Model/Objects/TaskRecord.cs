@@ -93,6 +93,16 @@ public sealed record TaskRecord
     /// <summary>Stored since <see cref="FeatureLevels.Fourth"/>.</summary>
     public UnhealthyAction UnhealthyAction { get; init; }
 
+    /// <summary>
+    /// Why an update, a drain or a volume move does not stop this member yet, and how to override that. Only for display: no
+    /// operation reads it. Stored since <see cref="FeatureLevels.Fourth"/>.
+    /// </summary>
+    public string Hold
+    {
+        get => _rare.Hold;
+        init => _rare = value == _rare.Hold ? _rare : _rare with { Hold = value };
+    }
+
     /// <summary>Whether the task is meant to run, runs, and fails none of its checks.</summary>
     public bool IsReady => DesiredState == TaskState.Running && Status.IsReady;
 
@@ -138,7 +148,7 @@ public sealed record TaskRecord
     private sealed record RareFields(
         NodeId SlotNode = default, ClusterTime StartAfter = default, int EndedBefore = 0, ClusterTime FirstEndedAt = default,
         ValueList<HostPort> HostPorts = default, ValueList<GenericResource> Generic = default,
-        ValueList<Model.Volumes.ExpectedVolume> Volumes = default)
+        ValueList<Model.Volumes.ExpectedVolume> Volumes = default, string Hold = "")
     {
         public static readonly RareFields None = new();
     }
@@ -189,6 +199,9 @@ public sealed record TaskStatus
     /// <summary>Whether the container runs and fails none of its checks.</summary>
     public bool IsReady => State == TaskState.Running
         && Cause is not (TaskCause.NotReady or TaskCause.AwaitingRestart or TaskCause.Unhealthy or TaskCause.Exited or TaskCause.Restarting);
+
+    /// <summary>Whether the container passes its primary check. Stored since <see cref="FeatureLevels.Fourth"/>.</summary>
+    public bool IsPrimary { get; init; }
 
     /// <summary>Whether the container has failed its health check, and has not exited yet.</summary>
     public bool IsUnhealthy => !State.IsTerminal() && Cause is TaskCause.Unhealthy or TaskCause.AwaitingRestart;

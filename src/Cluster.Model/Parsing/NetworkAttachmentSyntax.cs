@@ -13,6 +13,7 @@ public static class NetworkAttachmentSyntax
         if (fields.Error is { } badFields) return badFields;
         string name = "";
         List<string> aliases = [];
+        Addresses.NetworkAddress address = default;
         foreach ((string key, string? value) in fields.Value)
         {
             switch (key)
@@ -23,16 +24,20 @@ public static class NetworkAttachmentSyntax
                 case "alias":
                     aliases.Add(value ?? "");
                     break;
+                case "ip":
+                    if (Addresses.NetworkAddress.TryParse(value, out address) && address.IsV4) break;
+                    return ClusterError.Invalid($"network '{text}': ip '{value}' is not an IPv4 address, such as 10.0.1.5");
                 case "driver-opt":
                     return ClusterError.Unsupported(
                         $"network '{text}': driver-opt is not needed: networks have one driver, whose options apply to the whole network "
-                            + "('cluster network create --opt'); you can use name and alias");
+                            + "('cluster network create --opt'); you can use name, alias and ip");
                 default:
-                    return ClusterError.Invalid($"network '{text}': unknown option '{key}'; you can use name and alias");
+                    return ClusterError.Invalid($"network '{text}': unknown option '{key}'; you can use name, alias and ip");
             }
         }
 
-        return Named(name, aliases.ToValueList(), text);
+        Result<NetworkAttachment> named = Named(name, aliases.ToValueList(), text);
+        return named.IsOk ? named.Value with { Address = address } : named;
     }
 
     private static Result<NetworkAttachment> Named(string name, ValueList<string> aliases, string text) => name.Length > 0

@@ -15,6 +15,9 @@ public static class ProblemKinds
 
     public const string MissingReplicas = "missing-replicas";
     public const string CrashLoop = "crash-loop";
+    public const string NoPrimary = "no-primary";
+    public const string OperationHeld = "operation-held";
+    public const string MembersShareNode = "members-share-node";
     public const string OutOfMemory = "out-of-memory";
     public const string FailingRequests = "failing-requests";
     public const string FailingTask = "failing-task";
@@ -43,6 +46,9 @@ public static class ProblemKinds
         QuorumAtRisk,
         MissingReplicas,
         CrashLoop,
+        NoPrimary,
+        OperationHeld,
+        MembersShareNode,
         OutOfMemory,
         FailingRequests,
         FailingTask,

@@ -86,8 +86,11 @@ public sealed record ContainerSpec
     /// <summary>While this check fails, the task gets no traffic and holds updates. It is never stopped for that.</summary>
     public HealthCheck? Readiness { get; init; }
 
+    /// <summary>With it, the service's name, aliases, published ports and routes reach only the tasks that pass.</summary>
+    public HealthCheck? PrimaryCheck { get; init; }
+
     /// <summary>Whether it has a check that managers and nodes below <see cref="FeatureLevels.Fourth"/> do not know.</summary>
-    public bool NeedsFourthLevel() => Readiness is not null || NetworkCheck.IsOne(HealthCheck);
+    public bool NeedsFourthLevel() => Readiness is not null || PrimaryCheck is not null || NetworkCheck.IsOne(HealthCheck);
 
     /// <summary>Null unless this is the container of a one-off task.</summary>
     public OneOffOrigin? OneOff { get; init; }

@@ -64,4 +64,8 @@ public sealed record AuxiliaryAddress(string Name, NetworkAddress Address);
 /// <param name="Name">The network's name. User input may also give its id or an id prefix.</param>
 /// <param name="Id">Set by the managers when they accept the spec; none before that.</param>
 /// <param name="Aliases">Additional DNS names of the service on the network.</param>
-public sealed record NetworkAttachment(string Name, NetworkId Id, ValueList<string> Aliases);
+public sealed record NetworkAttachment(string Name, NetworkId Id, ValueList<string> Aliases)
+{
+    /// <summary>The fixed address of a service's single replica. None lets the cluster choose.</summary>
+    public NetworkAddress Address { get; init; }
+}

@@ -35,6 +35,8 @@ public sealed record ServiceSpec
 
     public Placement Placement { get; init; } = new();
 
+    public MemberPolicy Members { get; init; } = new();
+
     public NetworkMode Network { get; init; } = NetworkMode.Bridge;
 
     public ValueList<PortSpec> Ports { get; init; } = [];
@@ -56,6 +58,10 @@ public sealed record ServiceSpec
 
     /// <summary>The policy for rolling back to the previous spec.</summary>
     public UpdatePolicy Rollback { get; init; } = new();
+
+    /// <summary>Returns the spec with the other's replica count and limit on unavailable members. Neither makes a new version.</summary>
+    public ServiceSpec WithLimitsOf(ServiceSpec other) =>
+        this with { Replicas = other.Replicas, Members = Members with { MaxUnavailable = other.Members.MaxUnavailable } };
 
     /// <summary>Returns the spec with another image, which is not resolved yet.</summary>
     public ServiceSpec WithImage(string image) =>

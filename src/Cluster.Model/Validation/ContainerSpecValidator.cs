@@ -43,7 +43,8 @@ internal static class ContainerSpecValidator
         ?? AddedField.Validate(container.AddedFields())
         ?? SecretReferenceValidator.Validate(container.Secrets, container.Mounts, container.Env)
         ?? HealthCheckValidator.Validate(container.HealthCheck)
-            ?? HealthCheckValidator.ValidateReadiness(container.Readiness);
+            ?? HealthCheckValidator.ValidatePassive("readiness", container.Readiness)
+            ?? HealthCheckValidator.ValidatePassive("primary", container.PrimaryCheck);
 
     private static ClusterError? Image(string image)
     {

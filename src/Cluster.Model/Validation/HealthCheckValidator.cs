@@ -20,13 +20,14 @@ internal static class HealthCheckValidator
             ?? Span("start interval", check.StartInterval);
     }
 
-    public static ClusterError? ValidateReadiness(HealthCheck? check) => check switch
+    /// <summary>Validates a check that never stops its task.</summary>
+    public static ClusterError? ValidatePassive(string kind, HealthCheck? check) => check switch
     {
         null => null,
-        { Test: [] or ["NONE", ..] } => ClusterError.Invalid("a readiness check needs a command, an HTTP path or a TCP port"),
+        { Test: [] or ["NONE", ..] } => ClusterError.Invalid($"a {kind} check needs a command, an HTTP path or a TCP port"),
         { StartPeriod: not null } or { StartInterval: not null } =>
-            ClusterError.Invalid("a readiness check has no start period or start interval, because it never stops a task: leave them out"),
-        _ => Validate(check) is { } error ? error with { Message = $"readiness check: {error.Message}" } : null,
+            ClusterError.Invalid($"a {kind} check has no start period or start interval, because it never stops a task: leave them out"),
+        _ => Validate(check) is { } error ? error with { Message = $"{kind} check: {error.Message}" } : null,
     };
 
     private static ClusterError? Test(HealthCheck check) => check.Test.Items switch

@@ -28,6 +28,7 @@ public static class ServiceSpecValidator
         ?? RouteValidator.Validate(spec)
         ?? MountDataValidator.Validate(spec)
         ?? UpdatePolicyValidator.Validate(spec)
+        ?? Members.MemberValidator.Validate(spec)
         ?? LogDriverValidator.Validate(spec.LogDriver)
         ?? Size(spec);
 
@@ -134,6 +135,7 @@ public static class ServiceSpecValidator
         long total = spec.Container.Command.Concat(spec.Container.Args).Concat(spec.Container.Env).Concat(spec.Placement.Constraints)
                 .Concat(spec.Placement.Platforms.Select(static platform => platform.ToString()))
                 .Concat(spec.Container.HealthCheck?.Test ?? []).Concat(spec.Container.Readiness?.Test ?? []).Concat(spec.Container.Privileges.Devices)
+                .Concat(spec.Container.PrimaryCheck?.Test ?? [])
                 .Concat(spec.Container.Mounts.SelectMany(static mount => mount.Texts()))
                 .Concat(spec.Networks.SelectMany(network => network.Aliases)).Sum(t => (long)t.Length)
             + spec.Container.Privileges.SeccompProfile.Length

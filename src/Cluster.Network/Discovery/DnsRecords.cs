@@ -1,6 +1,7 @@
 using System.Globalization;
 using Cluster.Agent.Networking;
 using Cluster.Model.Addresses;
+using Cluster.Model.Members;
 
 namespace Cluster.Network.Discovery;
 
@@ -16,6 +17,9 @@ internal sealed class DnsRecords
     private const string TasksPrefix = "tasks.";
 
     private readonly Dictionary<string, List<IPAddress>> _addresses = new(StringComparer.Ordinal);
+
+    /// <summary>The names of services without an active task. They count only if no other service has the name.</summary>
+    private readonly Dictionary<string, List<IPAddress>> _idle = new(StringComparer.Ordinal);
     private readonly Dictionary<string, IPAddress> _tasks = new(StringComparer.Ordinal);
     private readonly Dictionary<string, List<(IPAddress Address, bool IsActive)>> _hosts = new(StringComparer.Ordinal);
     private readonly Model.Addresses.Subnet _ipv6;
@@ -66,7 +70,8 @@ internal sealed class DnsRecords
     public string? FindName(IPAddress address) => _names.GetValueOrDefault(address);
 
     private IReadOnlyList<IPAddress>? FindShort(string name) =>
-        _addresses.GetValueOrDefault(name) ?? (_tasks.TryGetValue(name, out IPAddress? task) ? [task] : FindHost(name));
+        _addresses.GetValueOrDefault(name) ?? _idle.GetValueOrDefault(name)
+        ?? (_tasks.TryGetValue(name, out IPAddress? task) ? [task] : FindHost(name));
 
     /// <summary>
     /// A host name resolves before its task is healthy, since members of a cluster look for each other first. Where
@@ -88,6 +93,7 @@ internal sealed class DnsRecords
     private void Add(NetworkId network, ServiceEndpoint service, NetworkAttachment attachment, IEnumerable<TaskEndpoint> tasks)
     {
         List<IPAddress> active = [], opening = [];
+        List<(string Name, IPAddress Address)> waiting = [];
         string? stack = StackOf(service.Name, attachment.Aliases);
         foreach (TaskEndpoint task in tasks)
         {
@@ -96,10 +102,11 @@ internal sealed class DnsRecords
             if (task.TakesConnections) active.Add(address);
             else if (task.IsOpening) opening.Add(address);
             string name = NameOf(task, service);
-            Name(address, name);
+            Name(address, task is { Role: not MemberRole.None, Hostname.Length: > 0 } ? task.Hostname : name);
             _tasks[name.ToLowerInvariant()] = address; // also before it takes connections: those of one service may have to find each other first
             _tasks[task.Id.ShortText] = address;
-            if (task.Hostname.Length == 0) continue;
+            if (task.Hostname.Length == 0 || task.Absence == EndpointAbsence.Replaced) continue;
+            if (task is { Role: not MemberRole.None, IsOpening: true }) waiting.Add((task.Hostname.ToLowerInvariant(), address));
             AddHost(task.Hostname.ToLowerInvariant(), address, task.TakesConnections);
             if (stack is not null) AddHost(stack + task.Hostname.ToLowerInvariant(), address, task.TakesConnections);
         }
@@ -116,8 +123,13 @@ internal sealed class DnsRecords
         if (stack is not null) names = names.SelectMany(name => (string[])[name, stack + name]);
         foreach (string name in names.Distinct(StringComparer.Ordinal))
         {
-            Add(name, own is null ? active : [own]);
-            Add(TasksPrefix + name, active.Concat(opening)); // peers look for each other before they serve others
+            // Members with a service each find one another before they are ready, if their host names are the services' names.
+            IPAddress[] hosts = [.. waiting.Where(one => name == one.Name || name == stack + one.Name).Select(static one => one.Address)];
+            if (active.Count == 0 && hosts.Length > 0) Add(_addresses, name, hosts);
+            else Add(active.Count > 0 ? _addresses : _idle, name, own is null ? active : [own]);
+
+            // Peers look for each other before they serve others.
+            Add(active.Count + opening.Count > 0 ? _addresses : _idle, TasksPrefix + name, active.Concat(opening));
         }
     }
 
@@ -136,9 +148,9 @@ internal sealed class DnsRecords
     };
 
     /// <summary>Services may share an alias.</summary>
-    private void Add(string name, IEnumerable<IPAddress> addresses)
+    private static void Add(Dictionary<string, List<IPAddress>> names, string name, IEnumerable<IPAddress> addresses)
     {
-        if (!_addresses.TryGetValue(name, out List<IPAddress>? all)) _addresses.Add(name, all = []);
+        if (!names.TryGetValue(name, out List<IPAddress>? all)) names.Add(name, all = []);
         all.AddRange(addresses);
     }
 

@@ -10,13 +10,15 @@ using Microsoft.Extensions.Logging;
 namespace Cluster.Network.Resets;
 
 /// <summary>
-/// Resets the connections to remote tasks that were replaced or have left the table. Used under the network driver's
+/// Resets the connections to remote tasks that were replaced or have left the table, and those that reached a former
+/// primary through its service. Used under the network driver's
 /// lock. A failure is only logged, because it must not keep a table from being applied.
 /// </summary>
 internal sealed partial class ConnectionResets(
     NamespaceStore namespaces,
     RouteSocket routes,
     Func<FastPathInstaller?> fastPath,
+    Func<IReadOnlyDictionary<TaskId, IPAddress>> bridgeAddresses,
     ILogger logger
 )
 {
@@ -24,6 +26,7 @@ internal sealed partial class ConnectionResets(
 
     private readonly Channel<bool> _needsTick = Channel.CreateBounded<bool>(1);
     private readonly Departures _departures = new();
+    private readonly Demotions _demotions = new();
     private readonly NamespaceResets _ofNode = new();
     private readonly Dictionary<TaskId, NamespaceResets> _ofTasks = [];
     private NetworkTable _table = NetworkTable.Empty;
@@ -50,6 +53,7 @@ internal sealed partial class ConnectionResets(
         bool beginsOrEnds = _table.Networks.IsEmpty != table.Networks.IsEmpty;
         _table = table;
         (HashSet<AttachedAddress> left, HashSet<AttachedAddress> reused) = _departures.Follow(table);
+        _demotions.Follow(table);
         if (beginsOrEnds)
         {
             _mayHaveMissedTables = true;
@@ -71,8 +75,9 @@ internal sealed partial class ConnectionResets(
 
         (HashSet<AttachedAddress> due, HashSet<AttachedAddress> abrupt) = _departures.Tick();
         await ResetAsync(due, abrupt);
+        await ResetFormerPrimariesAsync(_demotions.Take());
         if (_mayHaveMissedTables)
-            await ResetInTasksAsync(_table.Networks, address => !_departures.IsKnown(address));
+            await ResetInTasksAsync(_table.Networks, joined => OrphanedFlows.TakeFromTask(joined, address => !_departures.IsKnown(address)));
         _mayHaveMissedTables = false;
         ScheduleTick();
     }
@@ -80,7 +85,7 @@ internal sealed partial class ConnectionResets(
     private void ScheduleTick()
     {
         bool areUnderWay = _ofNode.AreUnderWay || _ofTasks.Count > 0;
-        if (areUnderWay || _departures.AreWaiting || _mayHaveMissedTables)
+        if (areUnderWay || _departures.AreWaiting || _demotions.AreDue || _mayHaveMissedTables)
             _needsTick.Writer.TryWrite(true);
     }
 
@@ -109,12 +114,33 @@ internal sealed partial class ConnectionResets(
         OnNode(() => ResetInMesh(fastPath()?.TakeConnections(OnIngress(abrupt)) ?? []));
 
         HashSet<NetworkId> affected = [.. departed.Select(static address => address.NetworkId)];
-        await ResetInTasksAsync(_table.Networks.Where(network => affected.Contains(network.Id)), departed.Contains);
+        await ResetInTasksAsync(_table.Networks.Where(network => affected.Contains(network.Id)), joined => OrphanedFlows.TakeFromTask(joined, departed.Contains));
+    }
+
+    /// <summary>Connections to a member's own address stay, because the other members replicate over them.</summary>
+    private async Task ResetFormerPrimariesAsync(List<TaskEndpoint> tasks)
+    {
+        if (tasks.Count == 0)
+            return;
+        HashSet<AttachedAddress> addresses = [.. tasks.SelectMany(static task => task.Addresses)];
+        OnNode(() => ResetInMesh(OrphanedFlows.TakeFromMesh(OnIngress(addresses))));
+        OnNode(() => ResetInMesh(fastPath()?.TakeConnections(OnIngress(addresses)) ?? []));
+        OnNode(() => ResetInMesh(OrphanedFlows.TakeFromBridge(OnBridge(tasks))));
+        await ResetInTasksAsync(
+            _table.Networks.Where(network => addresses.Any(address => address.NetworkId == network.Id)),
+            joined => OrphanedFlows.TakeThroughVirtualIps(joined, addresses.Contains)
+        );
+    }
+
+    private List<IPAddress> OnBridge(List<TaskEndpoint> tasks)
+    {
+        IReadOnlyDictionary<TaskId, IPAddress> local = bridgeAddresses();
+        return [.. tasks.Select(task => local.GetValueOrDefault(task.Id)).OfType<IPAddress>()];
     }
 
     private async Task ResetInTasksAsync(
         IEnumerable<NetworkAssignment> networks,
-        Predicate<AttachedAddress> hasDeparted
+        Func<IReadOnlyList<NetworkAssignment>, List<Connection>> take
     )
     {
         List<NetworkAssignment> overlays = [.. networks.Where(static network => !network.IsIngress)];
@@ -130,7 +156,7 @@ internal sealed partial class ConnectionResets(
             List<Connection> orphans = [];
             await InTaskAsync(task.Id, resets =>
             {
-                orphans = OrphanedFlows.TakeFromTask(joined, hasDeparted);
+                orphans = take(joined);
                 resets.Begin(orphans);
             });
             if (orphans.Count > 0)

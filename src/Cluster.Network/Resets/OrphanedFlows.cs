@@ -10,12 +10,23 @@ internal static class OrphanedFlows
 {
     /// <summary>Takes a node's connections into the mesh: those through published ports, and the proxy's.</summary>
     /// <param name="tasks">The IPv4 ingress addresses of the departed tasks.</param>
-    public static List<Connection> TakeFromMesh(IReadOnlyCollection<IPAddress> tasks)
+    public static List<Connection> TakeFromMesh(IReadOnlyCollection<IPAddress> tasks) => TakeAnsweredBy(tasks, DualStack.Ingress);
+
+    /// <summary>Like <see cref="TakeFromMesh"/>, for tasks of this node, by their bridge addresses.</summary>
+    public static List<Connection> TakeFromBridge(IReadOnlyCollection<IPAddress> tasks) => TakeAnsweredBy(tasks, DualStack.Bridge);
+
+    /// <summary>Takes the connections that a task has made to a virtual IP, and that ended at one of these servers.</summary>
+    public static List<Connection> TakeThroughVirtualIps(IReadOnlyList<NetworkAssignment> networks, Predicate<AttachedAddress> isServer)
     {
         using NetfilterSocket kernel = new();
-        List<Flow> orphans = kernel.ListAnsweredBy(tasks, DualStack.Ingress).FindAll(static flow => flow.AwaitsServer);
-        orphans.ForEach(kernel.DeleteUnlessReplaced);
-        return orphans.ConvertAll(OfClient);
+        List<Flow> flows = [.. kernel.ListFlows().Where(IsMeant)];
+        flows.ForEach(kernel.DeleteUnlessReplaced);
+        return flows.ConvertAll(OfClient);
+
+        bool IsMeant(Flow flow) =>
+            flow.AwaitsServer
+            && !flow.Destination.Equals(flow.AnswersFrom)
+            && networks.Any(network => On(network, flow.AnswersFrom) is { } server && isServer(server));
     }
 
     /// <summary>Takes a task's connections on its overlay networks, as a client and as a server.</summary>
@@ -38,6 +49,14 @@ internal static class OrphanedFlows
         }
 
         return connections;
+    }
+
+    private static List<Connection> TakeAnsweredBy(IReadOnlyCollection<IPAddress> tasks, Subnet ipv6)
+    {
+        using NetfilterSocket kernel = new();
+        List<Flow> orphans = kernel.ListAnsweredBy(tasks, ipv6).FindAll(static flow => flow.AwaitsServer);
+        orphans.ForEach(kernel.DeleteUnlessReplaced);
+        return orphans.ConvertAll(OfClient);
     }
 
     private static Connection? OrphanOf(Flow flow, NetworkAssignment network, Predicate<AttachedAddress> hasDeparted)

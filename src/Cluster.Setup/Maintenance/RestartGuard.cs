@@ -1,4 +1,5 @@
 using Cluster.Api.V1;
+using Cluster.Client.Nodes;
 using Cluster.Client.Ssh;
 
 namespace Cluster.Setup.Maintenance;
@@ -68,7 +69,10 @@ internal sealed class RestartGuard(CliContext context, ManagerPool managers, Tim
     }
 
     /// <summary>Waits until the node can restart, and fetches the key that it may need afterwards.</summary>
-    public Task WaitUntilSafeAsync(string nodeId, CancellationToken ct) =>
+    /// <param name="nodeId">The node.</param>
+    /// <param name="keepsTasks">Whether its containers keep running, or a drain moves them first.</param>
+    /// <param name="ct">Stops waiting.</param>
+    public Task WaitUntilSafeAsync(string nodeId, bool keepsTasks, CancellationToken ct) =>
         Polling.UntilAsync(
             async () =>
             {
@@ -81,7 +85,8 @@ internal sealed class RestartGuard(CliContext context, ManagerPool managers, Tim
                 }
 
                 return RestartRules.FindChangesInProgress(state).FirstOrDefault()
-                    ?? RestartRules.FindQuorumRisk(state, state.NodeWith(nodeId));
+                    ?? RestartRules.FindQuorumRisk(state, state.NodeWith(nodeId))
+                    ?? await FindMemberObstacleAsync(nodeId, keepsTasks, ct);
             },
             ct
         );
@@ -127,6 +132,12 @@ internal sealed class RestartGuard(CliContext context, ManagerPool managers, Tim
         async Task<DoctorFindings?> RunChecksAsync() =>
             await HostDoctor.AskManagerAsync(managers, [nodeId], ct)
             ?? (host is null ? null : await HostDoctor.RunAsync(host, ct));
+    }
+
+    private async Task<string?> FindMemberObstacleAsync(string nodeId, bool keepsTasks, CancellationToken ct)
+    {
+        CheckNodeMembersResponse check = await managers.CallAsync(manager => NodeMemberCheck.AskAsync(manager, nodeId, keepsTasks, ct));
+        return check.Obstacle.Length > 0 ? check.Obstacle : null;
     }
 
     private async Task<(string? Obstacle, ClusterState? State)> CheckAsync(

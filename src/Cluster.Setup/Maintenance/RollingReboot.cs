@@ -85,11 +85,11 @@ internal sealed class RollingReboot(
         if (await ReadBootIdAsync(host, ct) == formerBoot)
         {
             await baseline.BeginAsync(node.Id, ct);
-            await guard.WaitUntilSafeAsync(node.Id, ct);
+            await guard.WaitUntilSafeAsync(node.Id, keepsTasks: Drains, ct);
             if (Drains)
             {
                 await DrainAsync(node, ct);
-                await guard.WaitUntilSafeAsync(node.Id, ct);
+                await guard.WaitUntilSafeAsync(node.Id, keepsTasks: false, ct);
             }
 
             await maintenance.ConfirmAsync(ct);

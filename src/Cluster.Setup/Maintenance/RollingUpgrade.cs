@@ -51,7 +51,7 @@ internal sealed class RollingUpgrade(
         // The copy comes first, so that little time passes between the checks and the restart.
         await PackageInstaller.UploadAsync(host, package, ct);
         await baseline.BeginAsync(node.Id, ct);
-        await guard.WaitUntilSafeAsync(node.Id, ct);
+        await guard.WaitUntilSafeAsync(node.Id, keepsTasks: true, ct);
         await maintenance.ConfirmAsync(ct);
         await PackageInstaller.InstallAsync(host, package, isFirst: false, ct);
         await PackageInstaller.EnsureRunningAsync(host, package.Version.Text, guard.Polling, ct);

@@ -34,6 +34,7 @@ internal static class Schema
         AuditRows.Kind,
         RemovedNodeRows.Kind,
         LoginTicketRows.Kind,
+        SlotAddressRows.Kind,
     ];
 
     public static readonly PerTable<TableRows> NoRows = new([.. All.Select(static kind => kind.NoRows())]);

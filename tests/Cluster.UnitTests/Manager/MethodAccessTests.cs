@@ -52,6 +52,7 @@ public sealed partial class MethodAccessTests
 
     private static readonly string[] ForLooking =
     [
+        "Control/CheckNodeMembers",
         "Control/DescribeAuthority", "Control/ExplainPlacement", "Control/GetCluster", "Control/GetFile", "Control/GetNetwork",
         "Control/GetNode", "Control/GetService", "Control/GetStack", "Control/GetTask", "Control/ListFiles", "Control/ListNetworks",
         "Control/ListNodes", "Control/ListRegistries", "Control/ListManagedVolumes",

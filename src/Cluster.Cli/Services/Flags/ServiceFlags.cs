@@ -14,7 +14,7 @@ internal sealed class ServiceFlags(bool isUpdate, Func<string, string?> environm
         new ScheduleFlags(isUpdate), new ProcessFlags(isUpdate, environment), new SecretFlags(isUpdate),
         new EndpointFlags(isUpdate), new NameFlags(isUpdate), new PlacementFlags(isUpdate), new ResourceFlags(isUpdate), new IsolationFlags(isUpdate),
         new PrivilegeFlags(isUpdate), new DependencyFlags(isUpdate), new RestartFlags(isUpdate), new HealthFlags(isUpdate),
-        new ReadinessFlags(isUpdate),
+        PassiveCheckFlags.OfReadiness(isUpdate), PassiveCheckFlags.OfPrimary(isUpdate), new MemberFlags(isUpdate),
         UpdatePolicyFlags.ForUpdates(isUpdate),
         new UpdateStrategyFlags(isUpdate), UpdatePolicyFlags.ForRollbacks(isUpdate), new RouteFlags(isUpdate),
     ];

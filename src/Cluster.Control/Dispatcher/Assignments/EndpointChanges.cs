@@ -17,10 +17,13 @@ internal sealed class EndpointChanges(StoreView view)
     public void Add(Change change)
     {
         if (change.Row is ServiceRecord owner
-            && (EndpointItems.MayChangeHostnames(change.Before as ServiceRecord, change.After as ServiceRecord)
+            && (EndpointItems.MayChangeTasks(change.Before as ServiceRecord, change.After as ServiceRecord)
                 || TaskTraffic.MayDiffer(change.Before as ServiceRecord, change.After as ServiceRecord)))
             foreach (TaskRecord task in view.TasksOfService(owner.Id)) Add(task);
 
+        AddPrimaries(change);
+        if (change is { Before: ClusterRecord { FeatureLevel: < FeatureLevels.Fourth }, After: ClusterRecord { FeatureLevel: >= FeatureLevels.Fourth } })
+            foreach (TaskRecord task in view.Services.SelectMany(service => EndpointItems.TasksOfSet(view, service))) Add(task);
         switch (change.Row)
         {
             case ClusterRecord cluster when cluster.Encryption != ((change.Before as ClusterRecord)?.Encryption ?? default):
@@ -43,6 +46,26 @@ internal sealed class EndpointChanges(StoreView view)
                         if (!container.Addresses.IsEmpty) Add(node.Id, container.Id); // else the id may be somebody else's
                 break;
         }
+    }
+
+    /// <summary>The role of a primary whose node is down depends on the other primaries of its set.</summary>
+    private void AddPrimaries(Change change)
+    {
+        IEnumerable<ServiceRecord?> services = change switch
+        {
+            { Row: TaskRecord task } when IsPrimary(change.Before) != IsPrimary(change.After) => [view.GetService(task.ServiceId)],
+            { Row: NodeRecord node } when IsUp(change.Before) != IsUp(change.After) =>
+                view.TasksOfNode(node.Id).Where(IsPrimary).Select(task => view.GetService(task.ServiceId)),
+            { Row: ServiceRecord } when IsInSet(change.Before) || IsInSet(change.After) => view.Services.Where(HasPrimaryCheck),
+            _ => [],
+        };
+        foreach (ServiceRecord service in services.OfType<ServiceRecord>())
+            foreach (TaskRecord task in EndpointItems.TasksOfSet(view, service).Union(view.TasksOfService(service.Id)).Where(IsPrimary)) Add(task);
+
+        static bool IsPrimary(object? row) => row is TaskRecord { Status.IsPrimary: true };
+        static bool IsUp(object? row) => row is NodeRecord { Status.State: not NodeState.Down };
+        static bool IsInSet(object? row) => row is ServiceRecord service && (HasPrimaryCheck(service) || service.Spec.Members.IsGiven());
+        static bool HasPrimaryCheck(ServiceRecord service) => (service.Spec.Container.PrimaryCheck ?? service.PreviousSpec?.Container.PrimaryCheck) is not null;
     }
 
     private void Add(TaskRecord task)

@@ -44,9 +44,10 @@ internal static class EndpointItems
     /// </summary>
     public static bool IsFoundOtherwise(ServiceRecord? before, ServiceRecord? after) => EndpointOf(before) != EndpointOf(after);
 
-    /// <summary>Whether placeholders in the host names of the service's tasks may have other values now.</summary>
-    public static bool MayChangeHostnames(ServiceRecord? before, ServiceRecord? after) =>
-        before?.Spec.Name != after?.Spec.Name || before?.Spec.Labels != after?.Spec.Labels;
+    /// <summary>Whether the service's tasks may have other roles now, or other values for the placeholders in their host names.</summary>
+    public static bool MayChangeTasks(ServiceRecord? before, ServiceRecord? after) =>
+        before?.Spec.Name != after?.Spec.Name || before?.Spec.Labels != after?.Spec.Labels
+        || before?.Spec.HasMembers() != after?.Spec.HasMembers();
 
     /// <summary>
     /// Whether the task's endpoint has changed, assuming that its node has not. Most status updates do not change it.
@@ -112,8 +113,11 @@ internal static class EndpointItems
         if (task is not { NodeId.IsNone: false, Addresses.IsEmpty: false } || task.Status.State < TaskState.Assigned || !task.IsLive()) return null;
         NodeRecord? node = view.GetNode(task.NodeId);
         bool isUp = node is { Status.State: not NodeState.Down };
-        TaskTraffic traffic = task.AssignedState == TaskState.Running ? TaskTraffic.Of(view.GetService(task.ServiceId), task) : TaskTraffic.None;
+        ServiceRecord? service = view.GetService(task.ServiceId);
+        TaskTraffic traffic = task.AssignedState == TaskState.Running ? TaskTraffic.Of(service, task) : TaskTraffic.None;
         bool works = task.Status.IsReady || task is { UnhealthyAction: UnhealthyAction.Serve, Status.Cause: TaskCause.AwaitingRestart };
+        MemberRole role = RoleOf(view, service, task, isUp);
+        works &= role != MemberRole.Standby;
         EndpointAbsence absence = isUp ? EndpointAbsence.None : AbsenceOf(view, task, node, works && traffic.TakesConnections);
         bool mayServe = isUp || absence == EndpointAbsence.ServesIfReachable;
         return new()
@@ -128,10 +132,26 @@ internal static class EndpointItems
             Absence = absence,
             IsOnlyRouted = isUp && works && traffic is { TakesConnections: false, TakesRequests: true },
             CanaryShare = works && mayServe ? traffic.CanaryShare : 0,
-            IsOpening = isUp && task.Status.IsOpening && traffic.TakesConnections,
+            IsOpening = isUp && traffic.TakesConnections && (role == MemberRole.None ? task.Status.IsOpening : !works),
+            Role = role,
             Hostname = HostnameOf(view, task, node),
         };
     }
+
+    /// <summary>The last report of a node that is down counts only until a task on another node is the primary.</summary>
+    private static MemberRole RoleOf(StoreView view, ServiceRecord? service, TaskRecord task, bool isUp)
+    {
+        if (view.GetTemplate(task.Template)?.Container.PrimaryCheck is null)
+            return service?.Spec.HasMembers() == true && Members.MemberSet.AreKnown(view) ? MemberRole.Peer : MemberRole.None;
+        if (!task.Status.IsPrimary || task.AssignedState != TaskState.Running) return MemberRole.Standby;
+        bool isSuperseded = !isUp && TasksOfSet(view, service).Any(other =>
+            other.Status.IsPrimary && view.GetNode(other.NodeId) is { Status.State: not NodeState.Down });
+        return isSuperseded ? MemberRole.Standby : MemberRole.Primary;
+    }
+
+    /// <summary>Returns the tasks of the service's set of members. The role of each may depend on the others.</summary>
+    public static IEnumerable<TaskRecord> TasksOfSet(StoreView view, ServiceRecord? service) =>
+        service is null ? [] : Members.MemberSet.ServicesOf(view, service).SelectMany(one => view.TasksOfService(one.Id));
 
     /// <summary>A task serves from the change that marks its node as down, before any loop has made it a stand-in.</summary>
     private static EndpointAbsence AbsenceOf(StoreView view, TaskRecord task, NodeRecord? node, bool tookConnections)

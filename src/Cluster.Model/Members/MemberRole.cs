@@ -1,0 +1,14 @@
+namespace Cluster.Model.Members;
+
+/// <summary>What a task is in its set of members. The numbers are sent to nodes.</summary>
+public enum MemberRole
+{
+    None = 0,
+
+    /// <summary>A member without a primary check.</summary>
+    Peer = 1,
+
+    /// <summary>It does not count as the primary. Nodes reset the connections that reached it through its service.</summary>
+    Standby = 2,
+    Primary = 3,
+}

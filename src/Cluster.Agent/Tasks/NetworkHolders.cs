@@ -38,7 +38,8 @@ internal sealed class NetworkHolders
         }
     }
 
-    public bool Holds(StoredTask task) => ResourcesOf(task).All(resource => _holders.GetValueOrDefault(resource) == task.Id);
+    public bool Holds(StoredTask task) =>
+        ResourcesOf(task).All(resource => _holders.GetValueOrDefault(resource) == task.Id);
 
     /// <summary>Releases all that the task has, also from an earlier assignment, and returns the tasks that may retry.</summary>
     public IReadOnlyList<TaskId> Release(TaskId taskId)

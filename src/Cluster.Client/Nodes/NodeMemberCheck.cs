@@ -7,7 +7,12 @@ namespace Cluster.Client.Nodes;
 internal static class NodeMemberCheck
 {
     /// <summary>A manager that is too old knows no members, and so no obstacle.</summary>
-    public static async Task<CheckNodeMembersResponse> AskAsync(DaemonConnection daemon, string node, bool keepsTasks, CancellationToken ct)
+    public static async Task<CheckNodeMembersResponse> AskAsync(
+        DaemonConnection daemon,
+        string node,
+        bool keepsTasks,
+        CancellationToken ct
+    )
     {
         CheckNodeMembersRequest request = new() { Node = node, KeepsTasks = keepsTasks };
         try

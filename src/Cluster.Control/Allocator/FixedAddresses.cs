@@ -89,7 +89,10 @@ internal static class FixedAddresses
     /// <summary>A service that is gone, and a task that is about to be replaced, give an address up on request.</summary>
     private static string? FindOwner(StoreView view, NetworkRecord network, NetworkAddress address, string service)
     {
-        if (SlotAddresses.FindReservation(view, network, address) is { Key: var key } && view.FindServiceByName(key.Service) is not null)
+        if (
+            SlotAddresses.FindReservation(view, network, address) is { Key: var key }
+            && view.FindServiceByName(key.Service) is not null
+        )
         {
             return key.Service == service ? null : $"it is reserved for {key.Service}.{key.Slot}";
         }

@@ -30,7 +30,8 @@ internal sealed class SlotAddressLoop : IControlLoop
             case ServiceRecord service:
                 OnService(service, isDeleted: change.After is null);
                 break;
-            case TaskRecord task when _keeping.TryGetValue(task.ServiceId, out string? name) && MemberSet.MayChange(change):
+            case TaskRecord task
+                when _keeping.TryGetValue(task.ServiceId, out string? name) && MemberSet.MayChange(change):
                 _due.Add(name);
                 break;
             case ClusterRecord:
@@ -87,7 +88,12 @@ internal sealed class SlotAddressLoop : IControlLoop
     private static bool Release(string name, ServiceRecord? service, ReconcileContext context)
     {
         StoreView view = context.View;
-        HashSet<int> withData = [.. view.VolumeClaimsOfService(name).Where(static one => !one.NodeId.IsNone).Select(static one => one.Key.Slot)];
+        HashSet<int> withData =
+        [
+            .. view.VolumeClaimsOfService(name)
+                .Where(static one => !one.NodeId.IsNone)
+                .Select(static one => one.Key.Slot),
+        ];
         foreach (SlotAddress reserved in view.SlotAddressesOfService(name).Where(one => !IsNeeded(one.Key)).ToArray())
         {
             if (!context.HasRoom(1))

@@ -12,11 +12,13 @@ internal static class SlotAddresses
     /// <summary>A reservation, a claim, the network, and the orphaned holder with its claim.</summary>
     private const int RowsPerNetwork = 5;
 
-    public static bool AreKept(StoreView view, ServiceRecord service) => MemberSet.AreKnown(view) && service.Spec.KeepsAddresses();
+    public static bool AreKept(StoreView view, ServiceRecord service) =>
+        MemberSet.AreKnown(view) && service.Spec.KeepsAddresses();
 
     /// <summary>Whether the task has become Pending without its addresses, and gets them here.</summary>
     public static bool AreLacking(TaskRecord task, TaskTemplate template) =>
-        !template.Networks.IsEmpty && task.Addresses.All(static address => address.NetworkId == NetworkRecord.IngressId);
+        !template.Networks.IsEmpty
+        && task.Addresses.All(static address => address.NetworkId == NetworkRecord.IngressId);
 
     public static int RowsOf(TaskTemplate template) => RowsPerNetwork * template.Networks.Count;
 
@@ -35,7 +37,10 @@ internal static class SlotAddresses
             }
             else if (HolderOf(view, address) is { } holder && !MayTakeFrom(view, holder, task))
             {
-                return new($"waits until the previous task has released its address {address.Address}", TaskCause.AwaitingAddress);
+                return new(
+                    $"waits until the previous task has released its address {address.Address}",
+                    TaskCause.AwaitingAddress
+                );
             }
         }
 
@@ -43,7 +48,12 @@ internal static class SlotAddresses
     }
 
     /// <summary>Returns all addresses of the task. <see cref="FindWait"/> must have found nothing.</summary>
-    public static ValueList<AttachedAddress> Take(ServiceRecord service, TaskRecord task, TaskTemplate template, ReconcileContext context)
+    public static ValueList<AttachedAddress> Take(
+        ServiceRecord service,
+        TaskRecord task,
+        TaskTemplate template,
+        ReconcileContext context
+    )
     {
         StoreView view = context.View;
         List<AttachedAddress> addresses = [];
@@ -65,7 +75,14 @@ internal static class SlotAddresses
     }
 
     /// <summary>Writes the reservation if it differs from the stored one. It replaces any other of this address.</summary>
-    public static void Reserve(StoreView view, NetworkRecord network, string service, int slot, NetworkAddress address, IRowWriter writer)
+    public static void Reserve(
+        StoreView view,
+        NetworkRecord network,
+        string service,
+        int slot,
+        NetworkAddress address,
+        IRowWriter writer
+    )
     {
         SlotAddress reserved = new(new(network.Spec.Name, service, slot), address, network.Subnet);
         SlotAddress? before = view.GetSlotAddress(reserved.Key);

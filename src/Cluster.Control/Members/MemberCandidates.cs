@@ -6,7 +6,8 @@ namespace Cluster.Control.Members;
 /// Orders the nodes for one member. The node of the task that an update replaces comes first, because it has pulled the
 /// image. Nodes with another member of the group come last.
 /// </summary>
-internal sealed class MemberCandidates(NodeInfo? former, ICandidateSource others, Func<NodeId, int> countMembers) : ICandidateSource
+internal sealed class MemberCandidates(NodeInfo? former, ICandidateSource others, Func<NodeId, int> countMembers)
+    : ICandidateSource
 {
     private readonly PriorityQueue<NodeInfo, (int Members, int Order)> _occupied = new();
     private NodeInfo? _former = former;
@@ -22,7 +23,8 @@ internal sealed class MemberCandidates(NodeInfo? former, ICandidateSource others
         TaskRecord? previous = view.TasksOfSlot(task.ServiceId, task.Slot)
             .Where(static other => !other.NodeId.IsNone && other.TakesSlot() && !other.IsPrePull())
             .MaxBy(static other => other.Meta.CreatedVersion);
-        bool isUpdate = previous is { Status.State: TaskState.Running or TaskState.Shutdown } && previous.Template != task.Template;
+        bool isUpdate =
+            previous is { Status.State: TaskState.Running or TaskState.Shutdown } && previous.Template != task.Template;
         return isUpdate ? previous!.NodeId : default;
     }
 

@@ -47,7 +47,10 @@ internal sealed class MemberHoldLoop : IControlLoop
             queue.Services.Remove(id);
         }
 
-        return ReconcileResult.Done with { MoreWork = !queue.IsEmpty };
+        return ReconcileResult.Done with
+        {
+            MoreWork = !queue.IsEmpty,
+        };
     }
 
     private void OnService(ServiceRecord service, Change change, WorkQueue queue)
@@ -97,10 +100,15 @@ internal sealed class MemberHoldLoop : IControlLoop
         }
 
         Member[] running = [.. set.Members.Where(static member => member.IsRunning)];
-        foreach (Member member in running.Where(member => IsOutdated(view, member)).DistinctBy(static one => one.Service.Id))
+        foreach (
+            Member member in running.Where(member => IsOutdated(view, member)).DistinctBy(static one => one.Service.Id)
+        )
         {
             UpdatePolicy policy = UpdateFailureRules.PolicyOf(member.Service);
-            if (set.FindUpdateWait(member.Task, policy) is { } wait && !wait.Awaited.All(IsBeingUpdated))
+            if (
+                set.FindUpdateWait(member.Task, policy) is { } wait
+                && !wait.Awaited.All(one => IsBeingUpdated(one, member.Service))
+            )
             {
                 holds[member.Task.Id] = $"the update of {member.Name} {wait.Text}";
             }
@@ -143,12 +151,16 @@ internal sealed class MemberHoldLoop : IControlLoop
             );
     }
 
-    /// <summary>Waiting for the previous step is the normal course of an update, which has its own deadline.</summary>
-    private static bool IsBeingUpdated(Member member) =>
+    /// <summary>Waiting for the previous step is the normal course of an update. That step has a deadline, and shows its own errors.</summary>
+    private static bool IsBeingUpdated(Member member, ServiceRecord waiting) =>
         member.Service.Update is { IsGoingOn: true }
         && member.Task is { StartAfter.IsNone: true, Status.State: < TaskState.Running } task
         && task.Template == member.Service.Template
-        && (!TaskReplacement.HasNoPlace(task) || task.Status.Cause == TaskCause.AwaitingAddress);
+        && (
+            member.Service.Id == waiting.Id
+            || !TaskReplacement.HasNoPlace(task)
+            || task.Status.Cause == TaskCause.AwaitingAddress
+        );
 
     private static bool IsToMove(StoreView view, TaskRecord task) =>
         VolumeGroup

@@ -20,7 +20,10 @@ internal static class MemberRemarks
         }
 
         int parallelism = service.Update.Parallelism;
-        if (parallelism != 1 && service is { Replicas: > 1, Members.MaxUnavailable: 0, Update.Order: UpdateOrder.StopFirst })
+        if (
+            parallelism != 1
+            && service is { Replicas: > 1, Members.MaxUnavailable: 0, Update.Order: UpdateOrder.StopFirst }
+        )
         {
             string count = parallelism == 0 ? "all" : $"{parallelism}";
             yield return $"service {service.Name} has an update parallelism, so an update may stop {count} of its members at once";
@@ -37,7 +40,11 @@ internal static class MemberRemarks
     /// <param name="wanted">The service as the stack file has it.</param>
     public static IEnumerable<string> OfIgnoredAddress(StoreView view, ServiceSpec wanted)
     {
-        if (wanted.HasFixedAddress() && view.FindServiceByName(wanted.Name) is { } stored && !stored.Spec.HasFixedAddress())
+        if (
+            wanted.HasFixedAddress()
+            && view.FindServiceByName(wanted.Name) is { } stored
+            && !stored.Spec.HasFixedAddress()
+        )
         {
             string reason = FixedAddresses.FindReasonToIgnore(view, wanted) ?? "it is not available here";
             yield return $"service {wanted.Name}: ipv4_address has no effect: {reason}";

@@ -116,7 +116,10 @@ internal sealed class MemberSet
     /// <summary>The nodes that meet the constraints of one of the services, also those that are down or drained.</summary>
     public IEnumerable<NodeRecord> SuitableNodes()
     {
-        PlacementConstraints[] constraints = [.. Services.Select(static one => PlacementConstraints.Of(one.Spec.Placement))];
+        PlacementConstraints[] constraints =
+        [
+            .. Services.Select(static one => PlacementConstraints.Of(one.Spec.Placement)),
+        ];
         return _view.Nodes.Where(node => !node.Status.HasLeft && Array.Exists(constraints, one => one.Matches(node)));
     }
 
@@ -127,7 +130,10 @@ internal sealed class MemberSet
 
     public static string NamesOf(IReadOnlyCollection<Member> members)
     {
-        string names = string.Join(", ", members.Select(static one => one.Name).Order(StringComparer.Ordinal).Take(MaxNamed));
+        string names = string.Join(
+            ", ",
+            members.Select(static one => one.Name).Order(StringComparer.Ordinal).Take(MaxNamed)
+        );
         return members.Count > MaxNamed ? $"{names} and others" : names;
     }
 

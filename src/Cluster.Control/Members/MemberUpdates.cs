@@ -11,13 +11,25 @@ internal static class MemberUpdates
 
     /// <summary>Whether the update must not stop the old task yet, although its replacement is prepared.</summary>
     /// <param name="slots">All slots of the service.</param>
-    public static bool HoldsStop(this MemberSet set, ServiceRecord service, IEnumerable<UpdateSlot> slots, TaskRecord old) =>
-        set.FindUpdateWait(old, UpdateFailureRules.PolicyOf(service)) is not null || IsEarlyPrimary(set, service, slots, old);
+    public static bool HoldsStop(
+        this MemberSet set,
+        ServiceRecord service,
+        IEnumerable<UpdateSlot> slots,
+        TaskRecord old
+    ) =>
+        set.FindUpdateWait(old, UpdateFailureRules.PolicyOf(service)) is not null
+        || IsEarlyPrimary(set, service, slots, old);
 
     /// <summary>Whether the update must not prepare a replacement for the old task yet.</summary>
     /// <param name="slots">All slots of the service.</param>
     /// <param name="begun">The slots whose old tasks are about to stop.</param>
-    public static bool HoldsStart(this MemberSet set, ServiceRecord service, IEnumerable<UpdateSlot> slots, TaskRecord old, IReadOnlySet<int> begun)
+    public static bool HoldsStart(
+        this MemberSet set,
+        ServiceRecord service,
+        IEnumerable<UpdateSlot> slots,
+        TaskRecord old,
+        IReadOnlySet<int> begun
+    )
     {
         UpdatePolicy policy = UpdateFailureRules.PolicyOf(service);
         if (!old.IsReady || IsEarlyPrimary(set, service, slots, old))
@@ -31,21 +43,32 @@ internal static class MemberUpdates
             return false;
         }
 
-        int aboutToStop = set.Members.Count(member => member.IsAvailable && member.Service.Id == service.Id && begun.Contains(member.Key.Slot));
+        int aboutToStop = set.Members.Count(member =>
+            member.IsAvailable && member.Service.Id == service.Id && begun.Contains(member.Key.Slot)
+        );
         int limit = set.LimitOf(policy) - aboutToStop;
         return limit <= 0 || set.FindWait([WorkQueue.SlotOf(old)], limit) is not null;
     }
 
     /// <summary>Whether the task is a primary, and standbys have yet to be replaced. An update of all tasks at once has no order.</summary>
-    private static bool IsEarlyPrimary(MemberSet set, ServiceRecord service, IEnumerable<UpdateSlot> slots, TaskRecord old)
+    private static bool IsEarlyPrimary(
+        MemberSet set,
+        ServiceRecord service,
+        IEnumerable<UpdateSlot> slots,
+        TaskRecord old
+    )
     {
-        if (old is not { IsReady: true, Status.IsPrimary: true } || set.LimitOf(UpdateFailureRules.PolicyOf(service)) == int.MaxValue)
+        if (
+            old is not { IsReady: true, Status.IsPrimary: true }
+            || set.LimitOf(UpdateFailureRules.PolicyOf(service)) == int.MaxValue
+        )
         {
             return false;
         }
 
-        return slots.Any(slot => slot.Old is { Status.IsPrimary: false } && (slot.New is not null || slot.IsOutdated(service)))
-            || set.Members.Any(member => member.Service.Id != service.Id && IsOutdatedStandby(member));
+        return slots.Any(slot =>
+                slot.Old is { Status.IsPrimary: false } && (slot.New is not null || slot.IsOutdated(service))
+            ) || set.Members.Any(member => member.Service.Id != service.Id && IsOutdatedStandby(member));
     }
 
     /// <summary>A service behind a gate does not count, because it may wait for the primary's service.</summary>

@@ -28,7 +28,11 @@ public sealed class NodeMembers(StoreView view, NodeRecord node)
                 return $"the restart of {node.Name} {wait.Text}";
             }
 
-            if (!keepsTasks && own.Length > set.MaxUnavailable && Array.Exists(own, static member => member.IsAvailable))
+            if (
+                !keepsTasks
+                && own.Length > set.MaxUnavailable
+                && Array.Exists(own, static member => member.IsAvailable)
+            )
             {
                 return $"the restart of {node.Name} would stop {MemberSet.NamesOf(own)} at once, unless it is drained first: "
                     + set.DescribeLimit(own[0].Service, set.MaxUnavailable, own.Length);

@@ -24,7 +24,9 @@ public static class FailureForecaster
         {
             VolumeForecast[] found = [.. new VolumeOutcomes(leader, after, quorum.Holds).Find(nodes)];
             MemberOutcomes members = new(leader.State);
-            services.AddRange(members.Judge([.. new ServiceOutcomes(leader.State, after, quorum.Holds, images, found).Find()]));
+            services.AddRange(
+                members.Judge([.. new ServiceOutcomes(leader.State, after, quorum.Holds, images, found).Find()])
+            );
             volumes.AddRange(found.Select(members.Judge));
         }
 

@@ -11,11 +11,20 @@ internal sealed class MemberOutcomes(StoreView before)
     public IReadOnlyList<ServiceForecast> Judge(IReadOnlyList<ServiceForecast> services)
     {
         Dictionary<ServiceId, ServiceForecast> judged = services.ToDictionary(static one => one.Service.Id);
-        foreach (MemberSet set in MemberSet.Of(before, services.Select(static one => one.Service)).Where(static set => set.Members.Count > 1))
+        foreach (
+            MemberSet set in MemberSet
+                .Of(before, services.Select(static one => one.Service))
+                .Where(static set => set.Members.Count > 1)
+        )
         {
-            ServiceForecast[] affected = [.. set.Services.Select(one => judged.GetValueOrDefault(one.Id)).OfType<ServiceForecast>()];
+            ServiceForecast[] affected =
+            [
+                .. set.Services.Select(one => judged.GetValueOrDefault(one.Id)).OfType<ServiceForecast>(),
+            ];
             int all = set.Members.Count;
-            int left = set.Members.Count(static member => member.IsRunning) - affected.Sum(static one => one.Before - one.After);
+            int left =
+                set.Members.Count(static member => member.IsRunning)
+                - affected.Sum(static one => one.Before - one.After);
             if (left <= 0 || Array.TrueForAll(affected, static one => one.After >= one.Before))
             {
                 continue;
@@ -27,7 +36,9 @@ internal sealed class MemberOutcomes(StoreView before)
                 _surviving.UnionWith(set.Services.Select(static service => service.Id));
             }
 
-            string verdict = survives ? $"{left} of {all} members keep running" : $"the majority is lost: only {left} of {all} members run";
+            string verdict = survives
+                ? $"{left} of {all} members keep running"
+                : $"the majority is lost: only {left} of {all} members run";
             foreach (ServiceForecast one in affected.Where(static one => one.After < one.Before))
             {
                 judged[one.Service.Id] = one with
@@ -47,7 +58,11 @@ internal sealed class MemberOutcomes(StoreView before)
             ? volume with
             {
                 IsOfOneMember = true,
-                Reasons = [.. volume.Reasons, "it belongs to one member: the data survives only if the application replicates it"],
+                Reasons =
+                [
+                    .. volume.Reasons,
+                    "it belongs to one member: the data survives only if the application replicates it",
+                ],
             }
             : volume;
 }

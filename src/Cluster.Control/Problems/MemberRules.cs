@@ -45,11 +45,17 @@ internal static class MemberRules
         }
 
         string name = service.Spec.Name;
-        string subject = service.Spec.Members.Group is { Length: > 0 } group ? $"member group {group}" : $"service {name}";
+        string subject = service.Spec.Members.Group is { Length: > 0 } group
+            ? $"member group {group}"
+            : $"service {name}";
         return Symptom
             .Of(ProblemKinds.NoPrimary, service)
             .Critical()
-            .Says($"{subject} has no primary", $"{ServiceHealth.NoPrimary}, so its clients are refused", $"cluster service logs {name}") with
+            .Says(
+                $"{subject} has no primary",
+                $"{ServiceHealth.NoPrimary}, so its clients are refused",
+                $"cluster service logs {name}"
+            ) with
         {
             Grace = PrimaryGrace,
         };
@@ -68,7 +74,11 @@ internal static class MemberRules
         string awaited = set.Unavailable.FirstOrDefault()?.Service.Spec.Name ?? held.Service.Spec.Name;
         return Symptom
             .Of(ProblemKinds.OperationHeld, held.Service)
-            .Says($"an operation on service {held.Service.Spec.Name} waits for another member", held.Task.Hold, $"cluster explain {awaited}") with
+            .Says(
+                $"an operation on service {held.Service.Spec.Name} waits for another member",
+                held.Task.Hold,
+                $"cluster explain {awaited}"
+            ) with
         {
             Grace = HoldGrace,
         };
@@ -77,7 +87,9 @@ internal static class MemberRules
     /// <summary>More members than nodes is the user's choice, about which the deployment warns.</summary>
     private static Symptom? FindSharedNode(Situation situation, MemberSet set)
     {
-        ILookup<NodeId, Member> byNode = set.Members.Where(static member => member.Task.HoldsNode()).ToLookup(static member => member.Task.NodeId);
+        ILookup<NodeId, Member> byNode = set
+            .Members.Where(static member => member.Task.HoldsNode())
+            .ToLookup(static member => member.Task.NodeId);
         if (byNode.FirstOrDefault(static node => node.Count() > 1) is not { } shared)
         {
             return null;
@@ -92,7 +104,10 @@ internal static class MemberRules
         NodeRecord? usable = Array.Find(free, static node => node.IsAvailable());
         string node = situation.View.GetNode(shared.Key)?.Name ?? "";
         string others = usable is null ? $"node {free[0].Name} is not available" : $"node {usable.Name} has no member";
-        string services = string.Join(' ', shared.Select(static member => member.Service.Spec.Name).Distinct().Order(StringComparer.Ordinal));
+        string services = string.Join(
+            ' ',
+            shared.Select(static member => member.Service.Spec.Name).Distinct().Order(StringComparer.Ordinal)
+        );
         return Symptom
             .Of(ProblemKinds.MembersShareNode, set.Services[0])
             .Says(

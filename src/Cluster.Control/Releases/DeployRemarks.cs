@@ -63,7 +63,10 @@ public sealed record DeployRemarks(IReadOnlyList<string> Warnings, IReadOnlyList
         IEnumerable<string> ofNewTasks = isScaling ? [] : OfNewTasks(view, after);
         return new(
             [.. kept, .. ofVolumes, .. ofNewTasks, .. OfRoutes(view, isScaling ? [] : [after], seesAll)],
-            [.. OfDependencies(view, after.DependsOn.Except(before?.DependsOn ?? [])), .. MemberRemarks.NotesOf(view, after)]
+            [
+                .. OfDependencies(view, after.DependsOn.Except(before?.DependsOn ?? [])),
+                .. MemberRemarks.NotesOf(view, after),
+            ]
         );
     }
 

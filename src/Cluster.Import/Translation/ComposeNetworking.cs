@@ -1,4 +1,5 @@
 using Cluster.DockerFormat.Reading;
+using Cluster.Model.Addresses;
 using Cluster.Model.Specs;
 using Cluster.Model.States;
 
@@ -23,7 +24,7 @@ internal sealed class ComposeNetworking(JsonObject[] containers, JsonObject[] pr
             NoteEndpoint(network, endpoint);
             if (network != "bridge")
             {
-                attachments.Add(new(network, default, AliasesOn(network)));
+                attachments.Add(new(network, default, AliasesOn(network)) { Address = FixedAddressOf(endpoint) });
             }
             else if (endpoints.Count == 1)
             {
@@ -85,11 +86,18 @@ internal sealed class ComposeNetworking(JsonObject[] containers, JsonObject[] pr
             _first.At(path).Objects(key).Select(static binding => binding.TextAt("HostPort"));
     }
 
+    private NetworkAddress FixedAddressOf(JsonNode? endpoint) =>
+        containers.Length == 1
+        && NetworkAddress.TryParse(endpoint.TextAt("IPAMConfig.IPv4Address"), out NetworkAddress address)
+            ? address
+            : default;
+
     private void NoteEndpoint(string network, JsonNode? endpoint)
     {
-        if (endpoint.IsSet("IPAMConfig"))
+        bool losesIpv4 = endpoint.IsSet("IPAMConfig.IPv4Address") && FixedAddressOf(endpoint).IsNone;
+        if (losesIpv4 || endpoint.IsSet("IPAMConfig.IPv6Address") || endpoint.IsSet("IPAMConfig.LinkLocalIPs"))
         {
-            remarks.Note($"it loses its static address on {network}: clients must use its name");
+            remarks.Note($"it loses a static address on {network}: clients must use its name");
         }
 
         foreach (string setting in ((string[])["DriverOpts", "GwPriority"]).Where(endpoint.IsSet))

@@ -83,7 +83,11 @@ public sealed record ServiceHealth
             health = health with { LacksPrimary = true, Faults = [fault, .. health.Faults.Take(MaxFaults - 1)] };
         }
 
-        return health with { State = health.Judge(), Condition = health.ConditionOf(service) };
+        return health with
+        {
+            State = health.Judge(),
+            Condition = health.ConditionOf(service),
+        };
     }
 
     /// <summary>Says in a few words how the service is, such as "down: no suitable node".</summary>
@@ -103,7 +107,8 @@ public sealed record ServiceHealth
         // Tasks from before the check was added take all connections.
         bool isCheckNew = service.PreviousSpec is { Container.PrimaryCheck: null };
         TaskRecord[] ready = [.. slots.Select(static slot => slot.Running).OfType<TaskRecord>()];
-        return ready.Length > 0 && !Array.Exists(ready, task => task.Status.IsPrimary || (isCheckNew && task.Template != service.Template));
+        return ready.Length > 0
+            && !Array.Exists(ready, task => task.Status.IsPrimary || (isCheckNew && task.Template != service.Template));
     }
 
     private static SlotHealth[] SlotsOf(ServiceRecord service, IEnumerable<TaskRecord> tasks, ClusterNodes nodes)

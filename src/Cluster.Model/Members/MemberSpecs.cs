@@ -43,7 +43,10 @@ public static class MemberSpecs
     }
 
     public static ServiceSpec WithoutFixedAddresses(this ServiceSpec spec) =>
-        spec with { Networks = [.. spec.Networks.Select(static network => network with { Address = default })] };
+        spec with
+        {
+            Networks = [.. spec.Networks.Select(static network => network with { Address = default })],
+        };
 
     /// <summary>Returns the spec with the member settings of <paramref name="present"/> where it has none.</summary>
     public static ServiceSpec KeepingMemberSettings(this ServiceSpec spec, ServiceSpec present)
@@ -51,7 +54,10 @@ public static class MemberSpecs
         return spec with
         {
             Members = spec.Members.IsGiven() ? spec.Members : present.Members,
-            Container = spec.Container with { PrimaryCheck = spec.Container.PrimaryCheck ?? present.Container.PrimaryCheck },
+            Container = spec.Container with
+            {
+                PrimaryCheck = spec.Container.PrimaryCheck ?? present.Container.PrimaryCheck,
+            },
             Networks = [.. spec.Networks.Select(KeepAddress)],
         };
 
@@ -71,7 +77,9 @@ public static class MemberSpecs
         }
 
         // The usual Compose form: one service for each member.
-        bool hasFixedName = container.Hostname is { Length: > 0 } name && !name.Contains(TextRules.Placeholder, StringComparison.Ordinal);
+        bool hasFixedName =
+            container.Hostname is { Length: > 0 } name
+            && !name.Contains(TextRules.Placeholder, StringComparison.Ordinal);
         return hasFixedName && IsSingle(spec) && !MountData.StartsFirst(spec);
     }
 

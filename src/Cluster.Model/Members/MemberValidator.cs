@@ -5,7 +5,8 @@ namespace Cluster.Model.Members;
 /// <summary>Validates the settings that only members can have.</summary>
 internal static class MemberValidator
 {
-    public static ClusterError? Validate(ServiceSpec spec) => FixedAddresses(spec) ?? Policy(spec) ?? PrimaryCheck(spec);
+    public static ClusterError? Validate(ServiceSpec spec) =>
+        FixedAddresses(spec) ?? Policy(spec) ?? PrimaryCheck(spec);
 
     private static ClusterError? FixedAddresses(ServiceSpec spec)
     {
@@ -14,7 +15,9 @@ internal static class MemberValidator
             string? obstacle = network.Address.IsV4 ? spec.FindFixedAddressObstacle() : "it must be an IPv4 address";
             if (obstacle is not null)
             {
-                return ClusterError.Invalid($"address {network.Address} on network {network.Name} is not allowed: {obstacle}");
+                return ClusterError.Invalid(
+                    $"address {network.Address} on network {network.Name} is not allowed: {obstacle}"
+                );
             }
         }
 

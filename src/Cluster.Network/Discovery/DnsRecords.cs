@@ -17,9 +17,6 @@ internal sealed class DnsRecords
     private const string TasksPrefix = "tasks.";
 
     private readonly Dictionary<string, List<IPAddress>> _addresses = new(StringComparer.Ordinal);
-
-    /// <summary>The names of services without an active task. They count only if no other service has the name.</summary>
-    private readonly Dictionary<string, List<IPAddress>> _idle = new(StringComparer.Ordinal);
     private readonly Dictionary<string, IPAddress> _tasks = new(StringComparer.Ordinal);
     private readonly Dictionary<string, List<(IPAddress Address, bool IsActive)>> _hosts = new(StringComparer.Ordinal);
     private readonly Model.Addresses.Subnet _ipv6;
@@ -70,8 +67,7 @@ internal sealed class DnsRecords
     public string? FindName(IPAddress address) => _names.GetValueOrDefault(address);
 
     private IReadOnlyList<IPAddress>? FindShort(string name) =>
-        _addresses.GetValueOrDefault(name) ?? _idle.GetValueOrDefault(name)
-        ?? (_tasks.TryGetValue(name, out IPAddress? task) ? [task] : FindHost(name));
+        _addresses.GetValueOrDefault(name) ?? (_tasks.TryGetValue(name, out IPAddress? task) ? [task] : FindHost(name));
 
     /// <summary>
     /// A host name resolves before its task is healthy, since members of a cluster look for each other first. Where
@@ -125,11 +121,9 @@ internal sealed class DnsRecords
         {
             // Members with a service each find one another before they are ready, if their host names are the services' names.
             IPAddress[] hosts = [.. waiting.Where(one => name == one.Name || name == stack + one.Name).Select(static one => one.Address)];
-            if (active.Count == 0 && hosts.Length > 0) Add(_addresses, name, hosts);
-            else Add(active.Count > 0 ? _addresses : _idle, name, own is null ? active : [own]);
-
-            // Peers look for each other before they serve others.
-            Add(active.Count + opening.Count > 0 ? _addresses : _idle, TasksPrefix + name, active.Concat(opening));
+            if (active.Count == 0 && hosts.Length > 0) Add(name, hosts);
+            else Add(name, own is null ? active : [own]);
+            Add(TasksPrefix + name, active.Concat(opening)); // peers look for each other before they serve others
         }
     }
 
@@ -148,9 +142,9 @@ internal sealed class DnsRecords
     };
 
     /// <summary>Services may share an alias.</summary>
-    private static void Add(Dictionary<string, List<IPAddress>> names, string name, IEnumerable<IPAddress> addresses)
+    private void Add(string name, IEnumerable<IPAddress> addresses)
     {
-        if (!names.TryGetValue(name, out List<IPAddress>? all)) names.Add(name, all = []);
+        if (!_addresses.TryGetValue(name, out List<IPAddress>? all)) _addresses.Add(name, all = []);
         all.AddRange(addresses);
     }
 

@@ -77,7 +77,9 @@ internal sealed partial class ConnectionResets(
         await ResetAsync(due, abrupt);
         await ResetFormerPrimariesAsync(_demotions.Take());
         if (_mayHaveMissedTables)
-            await ResetInTasksAsync(_table.Networks, joined => OrphanedFlows.TakeFromTask(joined, address => !_departures.IsKnown(address)));
+            await ResetInTasksAsync(_table.Networks, joined =>
+                OrphanedFlows.TakeFromTask(joined, address => !_departures.IsKnown(address))
+            );
         _mayHaveMissedTables = false;
         ScheduleTick();
     }
@@ -114,7 +116,9 @@ internal sealed partial class ConnectionResets(
         OnNode(() => ResetInMesh(fastPath()?.TakeConnections(OnIngress(abrupt)) ?? []));
 
         HashSet<NetworkId> affected = [.. departed.Select(static address => address.NetworkId)];
-        await ResetInTasksAsync(_table.Networks.Where(network => affected.Contains(network.Id)), joined => OrphanedFlows.TakeFromTask(joined, departed.Contains));
+        await ResetInTasksAsync(_table.Networks.Where(network => affected.Contains(network.Id)), joined =>
+            OrphanedFlows.TakeFromTask(joined, departed.Contains)
+        );
     }
 
     /// <summary>Connections to a member's own address stay, because the other members replicate over them.</summary>

@@ -10,13 +10,18 @@ internal static class OrphanedFlows
 {
     /// <summary>Takes a node's connections into the mesh: those through published ports, and the proxy's.</summary>
     /// <param name="tasks">The IPv4 ingress addresses of the departed tasks.</param>
-    public static List<Connection> TakeFromMesh(IReadOnlyCollection<IPAddress> tasks) => TakeAnsweredBy(tasks, DualStack.Ingress);
+    public static List<Connection> TakeFromMesh(IReadOnlyCollection<IPAddress> tasks) =>
+        TakeAnsweredBy(tasks, DualStack.Ingress);
 
     /// <summary>Like <see cref="TakeFromMesh"/>, for tasks of this node, by their bridge addresses.</summary>
-    public static List<Connection> TakeFromBridge(IReadOnlyCollection<IPAddress> tasks) => TakeAnsweredBy(tasks, DualStack.Bridge);
+    public static List<Connection> TakeFromBridge(IReadOnlyCollection<IPAddress> tasks) =>
+        TakeAnsweredBy(tasks, DualStack.Bridge);
 
     /// <summary>Takes the connections that a task has made to a virtual IP, and that ended at one of these servers.</summary>
-    public static List<Connection> TakeThroughVirtualIps(IReadOnlyList<NetworkAssignment> networks, Predicate<AttachedAddress> isServer)
+    public static List<Connection> TakeThroughVirtualIps(
+        IReadOnlyList<NetworkAssignment> networks,
+        Predicate<AttachedAddress> isServer
+    )
     {
         using NetfilterSocket kernel = new();
         List<Flow> flows = [.. kernel.ListFlows().Where(IsMeant)];

@@ -136,7 +136,9 @@ internal sealed class RestartGuard(CliContext context, ManagerPool managers, Tim
 
     private async Task<string?> FindMemberObstacleAsync(string nodeId, bool keepsTasks, CancellationToken ct)
     {
-        CheckNodeMembersResponse check = await managers.CallAsync(manager => NodeMemberCheck.AskAsync(manager, nodeId, keepsTasks, ct));
+        CheckNodeMembersResponse check = await managers.CallAsync(manager =>
+            NodeMemberCheck.AskAsync(manager, nodeId, keepsTasks, ct)
+        );
         return check.Obstacle.Length > 0 ? check.Obstacle : null;
     }
 

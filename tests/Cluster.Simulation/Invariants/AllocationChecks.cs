@@ -54,6 +54,9 @@ internal static class AllocationChecks
         if (task.Status.State is TaskState.New || task.Status.State.IsTerminal() || state.GetTemplate(task.Template) is not { } template) return;
         int wanted = template.Networks.Count + (template.Ports.Any(static port => port.Mode == PublishMode.Ingress) ? 1 : 0);
 
+        // A member gets the addresses of its slot with its node.
+        if (task.NodeId.IsNone && task.Addresses.All(static one => one.NetworkId == NetworkRecord.IngressId)) wanted -= template.Networks.Count;
+
         // The task of a routed service gets its ingress address a moment after the others.
         if (state.GetService(task.ServiceId) is { Spec.Routes.IsEmpty: false } && template.Ports.IsEmpty)
             wanted += Math.Min(1, task.Addresses.Count(static one => one.NetworkId == NetworkRecord.IngressId));

@@ -63,6 +63,12 @@ internal enum Breach
     /// <summary>An address, or a port of all nodes, belongs to one that has ended or does not use it, or is used by one whose it is not.</summary>
     AddressTwice,
 
+    /// <summary>A member's task got another address than its slot had, or another task or service got that one.</summary>
+    AddressNotKept,
+
+    /// <summary>An update, a drain or a move stopped a member although too many were unavailable.</summary>
+    TooManyUnavailable,
+
     /// <summary>A network, a secret or a config was removed while somebody used it.</summary>
     UsedRemoved,
 

@@ -70,7 +70,8 @@ internal sealed class ConvergenceCheck(SimulationWorld world, AssignmentChecks c
         {
             if (service.Removing && !DependencyChecks.IsNeeded(state, service)) return $"{service.Spec.Name} is still being removed";
             if (service.Removing) continue;
-            if (service.Update is { IsGoingOn: true } update && !WaitsForPlace(state, service) && !WaitsForOthers(state, service))
+            if (service.Update is { IsGoingOn: true } update && !WaitsForPlace(state, service) && !WaitsForOthers(state, service)
+                && !WaitsForMember(state, service))
                 return $"{service.Spec.Name} is still being updated: {update.Message}";
             var slots = state.TasksOfService(service.Id).Where(t => t.DesiredState < TaskState.Remove).GroupBy(t => t.Slot).ToArray();
             if (service.IsRunSkipped || service.Job is { Run: 0 }) continue;
@@ -122,6 +123,10 @@ internal sealed class ConvergenceCheck(SimulationWorld world, AssignmentChecks c
     private static bool WaitsForPlace(StoreSnapshot state, ServiceRecord service) =>
         state.TasksOfService(service.Id).Any(t => t.DesiredState <= TaskState.Running && t.Template == service.Template
             && t.Status is { State: TaskState.New or TaskState.Pending, Error.Length: > 0 });
+
+    /// <summary>Such an update must say what it waits for. Whether that member may be unavailable is checked with its slot.</summary>
+    private static bool WaitsForMember(StoreSnapshot state, ServiceRecord service) =>
+        state.TasksOfService(service.Id).Any(static task => task.Hold.Length > 0);
 
     private static bool WaitsForOthers(StoreSnapshot state, ServiceRecord service) => service.Gate is { HasFailed: true }
         || service.Spec.DependsOn.Any(dependency => state.FindServiceByName(dependency.Service) is { } other && IsAwaited(state, other, dependency));

@@ -12,6 +12,7 @@ internal sealed class RowChecks(SimulationWorld world)
 {
     private readonly UpdateChecks _updates = new(world);
     private readonly MigrationChecks _migrations = new(world);
+    private readonly MemberChecks _members = new(world);
     private readonly SlotChecks _slots = new(world);
     private readonly VolumeChecks _volumes = new(world);
 
@@ -69,6 +70,7 @@ internal sealed class RowChecks(SimulationWorld world)
         if (world.HasMigrations) _migrations.Check(batch, state);
         else DependencyChecks.Check(world, before, batch, state);
         AllocationChecks.Check(batch, state);
+        _members.Check(before, batch, state);
         world.StackChecks.Check(before, batch, state);
         FileChecks.Check(world, batch);
         _updates.Check(before, batch, state);

@@ -127,7 +127,7 @@ internal sealed class UpdateChecks(SimulationWorld world)
             claim.Key.Slot == task.Slot && state.FindVolume(claim.NodeId, claim.Key.Volume) is { IsClosed: true })
         && Suits(node, service);
 
-    private static bool Suits(NodeRecord node, ServiceRecord service) => service.Spec.Placement.Constraints.All(
+    public static bool Suits(NodeRecord node, ServiceRecord service) => service.Spec.Placement.Constraints.All(
         text => ConstraintExpression.TryParse(text, out ConstraintExpression? constraint) && constraint.Matches(node));
 
     private static bool HasNew(StoreSnapshot state, ServiceRecord service, int slot) =>

@@ -43,7 +43,7 @@ internal static class ExpectedCounts
         "volume: given up", "volume: forgotten with its service and node", "check: caches", "check: holdings", "check: idle loops",
         "check: histories of objects", "check: delivery in time",
         "agent: restart without a leader", "silent node: task keeps serving", "silent node: task is taken back", "silent node: task is replaced",
-        "silent node: eviction is slowed",
+        "silent node: eviction is slowed", "member: address is kept", "member: stopped within the limit",
     ];
 
     /// <summary>The same for the seeds with volumes.</summary>

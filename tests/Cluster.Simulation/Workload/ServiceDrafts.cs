@@ -29,7 +29,9 @@ internal sealed class ServiceDrafts(Random random)
         Container = new ContainerSpec
         {
             Image = random.OneIn(15) ? SimulatedMachine.MissingImage : "web:1", Env = [$"N={random.Next(3)}"], Mounts = MountsOf(name),
+            Hostname = name[^1] is '1' or '9' ? "member-{{.Task.Slot}}" : null,
         },
+        Members = new() { Group = name[^1] is '8' or '9' ? "group" : "", MaxUnavailable = name.EndsWith("19", StringComparison.Ordinal) ? 2 : 0 },
         Resources = new ResourceRequirements
         {
             Reservations = random.OneIn(2) ? default : new Resources(random.Next(1, 15) * 100_000_000L, random.Next(1, 32) * (64L << 20)),

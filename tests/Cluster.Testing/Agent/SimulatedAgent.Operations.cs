@@ -47,6 +47,7 @@ public sealed partial class SimulatedAgent
     private static int KindOf(TaskOperation operation) => operation switch
     {
         TaskOperation.Check { Plan.Kind: "readiness" } => 4,
+        TaskOperation.Check { Plan.Kind: "primary" } => 5,
         TaskOperation.Check or TaskOperation.FindOpen => 1,
         TaskOperation.Drain => 2,
         TaskOperation.Refresh => 3,
@@ -160,7 +161,7 @@ public sealed partial class SimulatedAgent
             case TaskOperation.FindOpen:
                 return new OperationOutcome.Checked(Machine.IsOpen(taskId) ? HealthResult.Healthy : new HealthResult(HealthResult.NotRun, ""));
             case TaskOperation.Check check:
-                return new OperationOutcome.Checked(Machine.CheckHealth(taskId, isReadiness: check.Plan.Kind == "readiness"));
+                return new OperationOutcome.Checked(Machine.CheckHealth(taskId, check.Plan.Kind));
             case TaskOperation.Drain drain:
                 if (drain.Closing is not null) Machine.Close(taskId);
                 return new OperationOutcome.Draining(Machine.CountConnections(taskId), Machine.ListClients(taskId));

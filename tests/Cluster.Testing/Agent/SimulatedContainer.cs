@@ -28,6 +28,9 @@ public sealed class SimulatedContainer(ContainerPlan plan)
     /// <summary>What readiness checks find. Null means the same as health checks.</summary>
     public HealthResult? Readiness { get; set; }
 
+    /// <summary>Whether primary checks pass.</summary>
+    public bool IsPrimary { get; set; }
+
     /// <summary>How many looks it takes until it listens on a published port: none of most, and of some there are never enough.</summary>
     public int LooksUntilOpen { get; set; } = (int)(plan.TaskId.Value % 16) switch { 3 => 2, 5 => int.MaxValue, _ => 0 };
 

@@ -140,7 +140,7 @@ public sealed class SimulatedMachine
 
     public bool IsOpen(TaskId taskId) => Required(taskId).LooksUntilOpen-- <= 0;
 
-    public HealthResult CheckHealth(TaskId taskId, bool isReadiness = false)
+    public HealthResult CheckHealth(TaskId taskId, string kind = "health")
     {
         if (!_containers.TryGetValue(taskId, out SimulatedContainer? container) || container.State != RuntimeTaskState.Running)
         {
@@ -148,7 +148,8 @@ public sealed class SimulatedMachine
         }
 
         container.Checks++;
-        return isReadiness ? container.Readiness ?? container.Condition : container.Condition;
+        if (kind == "primary") return container.IsPrimary ? HealthResult.Healthy : new(1, "standby");
+        return kind == "readiness" ? container.Readiness ?? container.Condition : container.Condition;
     }
 
     /// <summary>A container that is gone needs nothing.</summary>

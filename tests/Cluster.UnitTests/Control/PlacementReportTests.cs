@@ -146,6 +146,7 @@ public sealed class PlacementReportTests
         }
 
         Assert.Equal(["db-1", "db-3", ""], Of(db).Select(fit => fit.Volume));
+        _scene.Update(db, static spec => spec with { Members = new() { MaxUnavailable = 3 } });
         _scene.Drain(both);
         _scene.AgentsObey();
         Assert.Equal(third, _scene.CurrentOf(db)[2].NodeId);

@@ -149,6 +149,7 @@ def main():
     nodes = c.call(control + "ListNodes").nodes
     assert len(nodes) == 1 and nodes[0].leader, nodes
     node = c.call(control + "GetNode", node="self").node
+    assert c.call(control + "CheckNodeMembers", node="self").obstacle == ""
     node.spec.labels["disk"] = "ssd"
     updated = c.call(control + "UpdateNode", request_id=request_id(1), node_id=node.id, version=node.meta.version, spec=node.spec).node
     assert updated.spec.labels["disk"] == "ssd"

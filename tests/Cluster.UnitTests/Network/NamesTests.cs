@@ -54,6 +54,32 @@ public sealed class NamesTests
     }
 
     [Fact]
+    public void A_member_that_is_not_ready_is_found_by_its_host_name_also_if_its_service_has_that_name()
+    {
+        NetworkTable table = NetworkTables.Sample();
+        TaskEndpoint ready = table.Tasks[0] with { Hostname = "web", Role = Cluster.Model.Members.MemberRole.Peer };
+        TaskEndpoint starting = ready with { TakesConnections = false, IsOpening = true };
+        IPAddress own = IPAddress.Parse("10.0.1.11"), virtualIp = IPAddress.Parse("10.0.1.2");
+
+        Assert.Equal([own], NamesWith(starting).Find("web"));
+        Assert.DoesNotContain(own, NamesWith(starting).Find("www")!);
+        Assert.Equal([virtualIp], NamesWith(ready).Find("web"));
+        Assert.Equal([virtualIp], NamesWith(starting with { Role = default }).Find("web"));
+        Assert.Equal("web", NamesWith(ready).FindName(own));
+
+        DnsRecords NamesWith(TaskEndpoint task) => DnsRecords.Read(table with { Tasks = [task] })[NetworkTables.App];
+    }
+
+    [Fact]
+    public void A_host_name_does_not_stand_for_a_task_that_was_replaced()
+    {
+        NetworkTable table = NetworkTables.Sample();
+        TaskEndpoint lost = table.Tasks[0] with { Hostname = "pg-2", TakesConnections = false, Absence = EndpointAbsence.Replaced };
+        TaskEndpoint starting = table.Tasks[1] with { Hostname = "pg-2", TakesConnections = false };
+        Assert.Equal([IPAddress.Parse("10.0.1.12")], DnsRecords.Read(table with { Tasks = [lost, starting] })[NetworkTables.App].Find("pg-2"));
+    }
+
+    [Fact]
     public void A_service_without_an_address_stands_for_its_tasks() =>
         Assert.Equal([IPAddress.Parse("10.0.2.11")], Names[NetworkTables.Back].Find("db"));
 

@@ -102,6 +102,7 @@ public sealed class WorkingTransactionTests
             tx.Put(StoreRows.Revision(1, 1));
             tx.Put(new Cluster.Model.Logs.RemovedNode(new(new(2)), "w2", new(1), new(2)));
             tx.Put(new Cluster.Model.Login.LoginTicket(new(1), default));
+            tx.Put(new Cluster.Model.Members.SlotAddress(new("net", "db", 1), default, default));
             tx.Put(new Cluster.Model.Csi.CsiVolume { Id = new(1), Spec = Csi.CsiScene.Spec("data") });
             tx.Put(new Cluster.Model.Identities.IdentityRecord { Id = new(1), Name = "ann" });
             tx.Put(new Cluster.Model.Identities.RevokedName { Name = "bob", Revocation = new(default, "user:ann") });

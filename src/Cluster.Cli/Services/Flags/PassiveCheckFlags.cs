@@ -24,13 +24,19 @@ internal sealed class PassiveCheckFlags : SpecFlags
         _set = set;
         string kind = words.Kind;
         _test = new(
-            Text($"--{kind}-cmd", $"Shell command that must succeed for a task to {words.Effect}; '' removes the check"),
+            Text(
+                $"--{kind}-cmd",
+                $"Shell command that must succeed for a task to {words.Effect}; '' removes the check"
+            ),
             Text($"--{kind}-http", $"{words.Action} with an HTTP request to [PORT][/PATH], such as {words.Example}"),
             Text($"--{kind}-tcp", $"{words.Action} by connecting to this TCP port")
         );
         _interval = Text($"--{kind}-interval", $"Time between {kind} checks (default: {words.Interval})");
         _timeout = Text($"--{kind}-timeout", $"Maximum time for one {kind} check (default: 5s)");
-        _retries = Number($"--{kind}-retries", $"Consecutive failures that withdraw a task's traffic (default: {words.Retries})");
+        _retries = Number(
+            $"--{kind}-retries",
+            $"Consecutive failures that withdraw a task's traffic (default: {words.Retries})"
+        );
     }
 
     public static PassiveCheckFlags OfReadiness(bool isUpdate) =>
@@ -44,7 +50,14 @@ internal sealed class PassiveCheckFlags : SpecFlags
     public static PassiveCheckFlags OfPrimary(bool isUpdate) =>
         new(
             isUpdate,
-            new("primary", "be the primary, which alone gets the service's traffic", "Find the primary", "8008/primary", Interval: "1s", Retries: "1"),
+            new(
+                "primary",
+                "be the primary, which alone gets the service's traffic",
+                "Find the primary",
+                "8008/primary",
+                Interval: "1s",
+                Retries: "1"
+            ),
             static container => container.PrimaryCheck,
             static (container, check) => container with { PrimaryCheck = check }
         );
@@ -68,5 +81,12 @@ internal sealed class PassiveCheckFlags : SpecFlags
         return spec with { Container = _set(spec.Container, check == new HealthCheck() ? null : check) };
     }
 
-    private sealed record Wording(string Kind, string Effect, string Action, string Example, string Interval, string Retries);
+    private sealed record Wording(
+        string Kind,
+        string Effect,
+        string Action,
+        string Example,
+        string Interval,
+        string Retries
+    );
 }

@@ -22,7 +22,7 @@ internal sealed class EndpointChanges(StoreView view)
             foreach (TaskRecord task in view.TasksOfService(owner.Id)) Add(task);
 
         AddPrimaries(change);
-        if (change is { Before: ClusterRecord { FeatureLevel: < FeatureLevels.Fourth }, After: ClusterRecord { FeatureLevel: >= FeatureLevels.Fourth } })
+        if (change is { Before: ClusterRecord former, After: ClusterRecord raised } && former.FeatureLevel != raised.FeatureLevel)
             foreach (TaskRecord task in view.Services.SelectMany(service => EndpointItems.TasksOfSet(view, service))) Add(task);
         switch (change.Row)
         {
@@ -65,7 +65,8 @@ internal sealed class EndpointChanges(StoreView view)
         static bool IsPrimary(object? row) => row is TaskRecord { Status.IsPrimary: true };
         static bool IsUp(object? row) => row is NodeRecord { Status.State: not NodeState.Down };
         static bool IsInSet(object? row) => row is ServiceRecord service && (HasPrimaryCheck(service) || service.Spec.Members.IsGiven());
-        static bool HasPrimaryCheck(ServiceRecord service) => (service.Spec.Container.PrimaryCheck ?? service.PreviousSpec?.Container.PrimaryCheck) is not null;
+        static bool HasPrimaryCheck(ServiceRecord service) =>
+            (service.Spec.Container.PrimaryCheck ?? service.PreviousSpec?.Container.PrimaryCheck) is not null;
     }
 
     private void Add(TaskRecord task)

@@ -12,6 +12,7 @@ internal static class ClusterRules
             new ScopeRule("Logins/LogOut") { ChangesOnlyCaller = true },
             ScopeRule.Denied("Control/UpdateNode", "nodes serve all stacks"),
             ScopeRule.Denied("Control/RemoveNode", "nodes serve all stacks"),
+            ScopeRule.Denied("Control/CheckNodeMembers", "nodes serve all stacks"),
             ScopeRule.Denied("Doctor/CheckNodes", "it examines the hosts"),
             new ScopeRule<GetClusterRequest, GetClusterResponse>("Control/GetCluster")
             {

@@ -12,7 +12,7 @@ public sealed class TemplateHashTests
     private static readonly string[] NotInTheTemplate =
     [
         "Name", "Labels", "Mode", "Replicas", "MaxConcurrent", "Schedule", "DependsOn", "Restart", "Placement", "EndpointMode", "Update", "Rollback",
-        "Routes", "Scaling",
+        "Routes", "Scaling", "Members",
     ];
 
     /// <summary>Of a port: how connections are spread.</summary>

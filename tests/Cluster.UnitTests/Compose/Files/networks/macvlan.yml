@@ -5,7 +5,6 @@ networks:
     driver: macvlan
     driver_opts: {parent: eth0}
     ipam: {config: [{subnet: 192.168.1.0/24}]}
-# warns 2: services.a.networks.lan.ipv4_address: this has no effect: the cluster assigns addresses; services find each other by name
 # refuses 2: services.a.networks.lan.interface_name: interface_name is not supported: interfaces are named eth0, eth1 and so on; let the program use
 #    its host name
 # refuses 5: networks.lan.driver: 'macvlan' is not allowed: overlay; network_mode: host gives a service the networks of its node

@@ -65,7 +65,7 @@ services:
     image: example/c
     gpus: [{count: 1, options: [a=b]}]
     deploy: {resources: {reservations: {devices: [{capabilities: [gpu], options: {a: b}}]}}}
-# gives app_a: image example/a; mounts bind:/a:/a(createsSource) volume::/b(volumeLabels a=b)
+# gives app_a: image example/a; mounts bind:/a:/a(createsSource) volume::/b(volumeLabels a=b); networks app_default(address 10.0.0.5)
 # gives app_b: image example/b; mounts volume::/b(volumeLabels a=b); privileges.devices nvidia.com/gpu=0 nvidia.com/gpu=all; logDriver journald tag=b
 # gives app_c: image example/c; privileges.devices nvidia.com/gpu=0 nvidia.com/gpu=all
 # warns 5: services.a.container_name: it becomes a network alias; containers keep their task names
@@ -94,7 +94,6 @@ services:
 # warns 36: services.a.networks.default.priority: this has no effect: the order of a service's networks has no effect
 # warns 37: services.a.networks.default.gw_priority: this has no effect: outgoing traffic is routed through the node
 # warns 38: services.a.networks.default.mac_address: this has no effect: the cluster assigns addresses; services find each other by name
-# warns 39: services.a.networks.default.ipv4_address: this has no effect: the cluster assigns addresses; services find each other by name
 # warns 41: services.a.volumes[0].bind.selinux: this has no effect: containers have no SELinux labels
 # warns 45: services.b.annotations: this has no effect: containers have labels only
 # warns 46: services.b.attach: this has no effect: no terminal is attached; cluster service logs shows a service's output

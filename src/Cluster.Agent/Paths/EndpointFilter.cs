@@ -1,4 +1,5 @@
 using Cluster.Agent.Networking;
+using Cluster.Model.Members;
 
 namespace Cluster.Agent.Paths;
 
@@ -90,6 +91,9 @@ internal static class EndpointFilter
         {
             TakesConnections = false,
             IsOnlyRouted = reach == TaskReach.Ejected,
+
+            // Another task passes the primary check, so its clients need not wait until the managers miss this one's node.
+            Role = task.Role == MemberRole.Primary && reach == TaskReach.Unreachable ? MemberRole.Standby : task.Role,
         };
 
     /// <summary>

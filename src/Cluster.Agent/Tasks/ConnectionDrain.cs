@@ -78,7 +78,9 @@ internal sealed class ConnectionDrain
     }
 
     /// <summary>Returns how long inbound connections may take to finish.</summary>
-    public static TimeSpan PeriodOf(TaskAssignment task) => OwnPeriodOf(task) ?? DefaultPeriod;
+    public static TimeSpan PeriodOf(TaskAssignment task) =>
+        // A primary's connections are reset anyway, and no other member can take over until it has stopped.
+        OwnPeriodOf(task) ?? (task.Template.Container.PrimaryCheck is null ? DefaultPeriod : TimeSpan.Zero);
 
     public void Begin(long operationId) => OperationId = operationId;
 

@@ -23,7 +23,7 @@ internal static class SlotAddresses
     public static int RowsOf(TaskTemplate template) => RowsPerNetwork * template.Networks.Count;
 
     /// <summary>Says why the task cannot have its addresses now, or returns null.</summary>
-    public static AddressWait? FindWait(StoreView view, ServiceRecord service, TaskRecord task, TaskTemplate template)
+    public static SlotWait? FindWait(StoreView view, ServiceRecord service, TaskRecord task, TaskTemplate template)
     {
         foreach (NetworkRecord network in NetworksOf(view, template))
         {
@@ -37,10 +37,7 @@ internal static class SlotAddresses
             }
             else if (HolderOf(view, address) is { } holder && !MayTakeFrom(view, holder, task))
             {
-                return new(
-                    $"waits until the previous task has released its address {address.Address}",
-                    TaskCause.AwaitingAddress
-                );
+                return SlotWait.ForPredecessor;
             }
         }
 
@@ -143,6 +140,3 @@ internal static class SlotAddresses
         && !holder.IsCurrent()
         && view.GetNode(holder.NodeId) is not { Status.State: not NodeState.Down };
 }
-
-/// <summary>Why a task that fits on a node does not get it yet.</summary>
-internal sealed record AddressWait(string Text, TaskCause Cause);

@@ -159,7 +159,7 @@ internal sealed class MemberHoldLoop : IControlLoop
         && (
             member.Service.Id == waiting.Id
             || !TaskReplacement.HasNoPlace(task)
-            || task.Status.Cause == TaskCause.AwaitingAddress
+            || task.Status.Cause == TaskCause.AwaitingPredecessor
         );
 
     private static bool IsToMove(StoreView view, TaskRecord task) =>

@@ -110,9 +110,11 @@ internal sealed class DrainLoop : IControlLoop
         bool mayStay = old is { DesiredState: TaskState.Running, Status.State: TaskState.Running } && !service.Spec.Mode.IsJob()
             && TaskHandover.IsAllowed(transaction) && RestartPolicyRules.WantsSuccessor(service, old);
         bool isHeld = other is not { IsReady: true } && MemberSet.Of(transaction, service)?.FindDrainWait(old) is not null;
-        bool mayStartFirst = other is null && mayStay && UpdateFailureRules.PolicyOf(service).Order == UpdateOrder.StartFirst;
-        if (isHeld && !mayStartFirst)
+        bool startsFirst = mayStay && UpdateFailureRules.PolicyOf(service).Order == UpdateOrder.StartFirst;
+        if (isHeld && (other is not null || !startsFirst))
         {
+            // Another member may have failed while the replacement was prepared.
+            if (!startsFirst && other?.Template == old.Template) TaskReplacement.Retire(other, context);
             _held.Add(slot);
             return null;
         }

@@ -296,7 +296,7 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
     }
 
     private bool IsInTheWay(StoreView view, ServiceRecord service, TaskRecord task, TaskRecord old) =>
-        (task.Status.Cause == TaskCause.AwaitingAddress && old.HoldsNode()) || FitsInPlace(view, service, task, old);
+        (task.Status.Cause == TaskCause.AwaitingPredecessor && old.HoldsNode()) || FitsInPlace(view, service, task, old);
 
     private bool FitsInPlace(StoreView view, ServiceRecord service, TaskRecord task, TaskRecord old) =>
         TaskReplacement.HasNoPlace(task) && old.HoldsNode()

@@ -19,8 +19,8 @@ internal sealed class PlacementGroup(GroupKey key)
     /// <summary>Null if the filters must be rebuilt from the current service record.</summary>
     public NodeFilters? Filters { get; set; }
 
-    /// <summary>Set if a node fits, and only the address of the slot is not free.</summary>
-    public Allocator.AddressWait? AddressWait { get; set; }
+    /// <summary>Replaces the nodes' reasons, if it is set.</summary>
+    public Members.SlotWait? SlotWait { get; set; }
 
     /// <summary>The explanation last written to the waiting tasks.</summary>
     public string Explanation { get; set; } = "";

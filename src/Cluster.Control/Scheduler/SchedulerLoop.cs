@@ -19,8 +19,8 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
     private readonly NodeOrdinals _ordinals = new();
     private readonly RankingCache _rankings = new(caches.Load);
 
-    /// <summary>The services with a task that fits on a node, but cannot have its address yet.</summary>
-    private readonly SortedSet<ServiceId> _awaitingAddress = [];
+    /// <summary>The services with a task that has a <see cref="SlotWait"/>.</summary>
+    private readonly SortedSet<ServiceId> _waitingInSlot = [];
 
     /// <summary>Spares the search for returning nodes while there are none.</summary>
     private ClusterTime _mayWaitUntil;
@@ -31,17 +31,17 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
         _mayWaitUntil = default;
         _groups.Clear();
         _groupOf.Clear();
-        _awaitingAddress.Clear();
+        _waitingInSlot.Clear();
         _ordinals.Clear();
         _rankings.Clear();
     }
 
     public void OnEvent(Change change, WorkQueue queue)
     {
-        if (_awaitingAddress.Count > 0 && (change.Table is Table.AddressClaims or Table.SlotAddresses || MemberSet.MayChange(change)))
+        if (_waitingInSlot.Count > 0 && (change.Table is Table.AddressClaims or Table.SlotAddresses || MemberSet.MayChange(change)))
         {
-            queue.Services.UnionWith(_awaitingAddress);
-            _awaitingAddress.Clear();
+            queue.Services.UnionWith(_waitingInSlot);
+            _waitingInSlot.Clear();
         }
 
         switch (change.Table)
@@ -282,7 +282,7 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
             source = new MemberCandidates(caches.Load.Find(former) is { IsAvailable: true } known ? known : null, source, members);
         }
 
-        group.AddressWait = null;
+        group.SlotWait = null;
         TaskStatus assigned = new() { State = TaskState.Assigned, Since = context.Now, Message = "scheduler assigned task to node" };
         bool hasSkipped = false;
         while (CanGoOn() && source.TryTake(out NodeInfo node))
@@ -300,10 +300,10 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
             if (SlotAddresses.AreLacking(task, template))
             {
                 if (!context.HasRoom(1 + filters.Ports.Count + SlotAddresses.RowsOf(template))) return SkipRanking();
-                group.AddressWait = SlotAddresses.FindWait(transaction, service, task, template);
-                if (group.AddressWait is not null)
+                group.SlotWait = SlotAddresses.FindWait(transaction, service, task, template);
+                if (group.SlotWait is not null)
                 {
-                    _awaitingAddress.Add(service.Id);
+                    _waitingInSlot.Add(service.Id);
                     Join(group);
                     return SkipRanking();
                 }
@@ -321,7 +321,15 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
         }
 
         _rankings.Keep(service, ranking, source, hasSkipped);
-        if (CanGoOn()) Refuse(transaction, group);
+        if (!CanGoOn()) return true;
+        TaskRecord refused = transaction.GetTask(group.Queue.Min.Id)!;
+        if (memberSet.Count > 0 && group.Key.Slot > 0 && SlotWait.LacksOnlyOwnPlace(transaction, caches.Load, filters, refused))
+        {
+            group.SlotWait = SlotWait.ForPredecessor;
+            _waitingInSlot.Add(service.Id);
+        }
+
+        Refuse(transaction, group);
         return true;
 
         bool CanGoOn() => group.Queue.Count > 0 && context.HasRoom(1 + filters.Ports.Count);
@@ -374,16 +382,16 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
     /// </summary>
     private ClusterTime? Tell(WorkingTransaction transaction, PlacementGroup group, ReconcileContext context, ImmutableArray<Report>.Builder reports)
     {
-        string explanation = group.AddressWait?.Text ?? group.Filters?.Hold ?? group.Explain(caches.Load);
+        string explanation = group.SlotWait?.Text ?? group.Filters?.Hold ?? group.Explain(caches.Load);
         ClusterTime? again = null;
         if (explanation != group.Explanation)
         {
             ClusterTime notBefore = group.ExplainedAt + context.Options.ExplanationPeriod;
             // An update waits for the cause that is written with this text.
-            if (group.Explanation.Length == 0 || context.Now >= notBefore || group.AddressWait is not null)
+            if (group.Explanation.Length == 0 || context.Now >= notBefore || group.SlotWait is not null)
             {
                 (group.Explanation, group.ExplainedAt, group.MustTell) = (explanation, context.Now, true);
-                if (group.AddressWait?.Cause != TaskCause.AwaitingAddress)
+                if (group.SlotWait?.Cause != TaskCause.AwaitingPredecessor)
                     reports.Add(new("scheduler", group.Filters!.ServiceName, $"{group.Waiting.Count} tasks pending: {explanation}"));
             }
             else
@@ -394,7 +402,7 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
 
         if (!group.MustTell) return again;
         TaskCause cause = transaction.Storable(group.Filters is { Hold: null, Data.IsMoving: true } ? TaskCause.AwaitingVolume : default);
-        cause = group.AddressWait?.Cause ?? cause;
+        cause = group.SlotWait?.Cause ?? cause;
         foreach (PendingTask pending in group.Waiting)
         {
             if (transaction.GetTask(pending.Id) is not { } task || task.Status.Error == group.Explanation) continue;

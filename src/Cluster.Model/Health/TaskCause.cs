@@ -50,8 +50,8 @@ public enum TaskCause : byte
     /// <summary>Its node restarts the container without a leader, and the new one is not ready yet.</summary>
     Restarting = 17,
 
-    /// <summary>The task gets a node as soon as another task has released the address of its slot.</summary>
-    AwaitingAddress = 18,
+    /// <summary>A member gets a node as soon as the previous task of its slot has released its address or its place.</summary>
+    AwaitingPredecessor = 18,
 }
 
 /// <summary>The leader's decision on a task with <see cref="TaskCause.AwaitingRestart"/>. The numbers are stored.</summary>

@@ -115,7 +115,8 @@ internal sealed class ConvergenceCheck(SimulationWorld world, AssignmentChecks c
         if (service.Update is not ({ IsPaused: true } or { IsGoingOn: true }) && !service.Spec.Mode.IsJob()
             && current.Any(t => t.Template != service.Template))
             return "its task is not of the service's template, and no update has paused";
-        if (SlotChecks.AreTwoForNothing(service, current.Length)) return "it has two tasks, which nobody wants side by side";
+        bool isHeldBeside = UpdateChecks.PolicyOf(service).Order == UpdateOrder.StartFirst && WaitsForMember(state, service);
+        if (SlotChecks.AreTwoForNothing(service, current.Length) && !isHeldBeside) return "it has two tasks, which nobody wants side by side";
         return current.Select(task => FindInTask(leader, state, task)).FirstOrDefault(wrong => wrong is not null);
     }
 

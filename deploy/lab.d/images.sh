@@ -38,7 +38,9 @@ make_images() {
         mkdir -p "$staging"
         for name in ${image_sets[$image_set]}; do
             step "building the image $name"
-            build_image "$name" "$staging" || die "the image $name could not be built: see the messages above, then try again"
+            # As a job: on the left of ||, bash would go on after a step that fails.
+            build_image "$name" "$staging" &
+            wait $! || die "the image $name could not be built: see the messages above, then try again"
         done
         rm -rf "${staging:?}"/*.work
         mv "$staging" "$directory"
@@ -63,7 +65,14 @@ image_inputs() {
         # shellcheck disable=SC2086 # a list
         versions=$(package_versions $all)
     fi
-    { echo "$versions" && cat "$image_recipes"/{images,"$image_set"}.sh "$image_recipes/$image_set"/*/*; } | sha256sum | cut -c1-16
+    { echo "$versions" && recipe_files | xargs -d '\n' cat; } | sha256sum | cut -c1-16
+}
+
+# The sets of the example stacks also use the functions of library.sh.
+recipe_files() {
+    echo "$image_recipes/images.sh"
+    [[ $image_set == images || $image_set == library ]] || echo "$image_recipes/library.sh"
+    find "$image_recipes" -type f \( -path "$image_recipes/$image_set.sh" -o -path "$image_recipes/$image_set/*" \) | LC_ALL=C sort
 }
 
 # The answer takes apt a second, so it is kept until a list of packages changes.
@@ -142,7 +151,11 @@ install_program() {
 install_libraries() {
     local unpacked=$1 root=$2 file
     shift 2
-    for file; do run_unpacked "$unpacked" --list "$file"; done | awk '$2 == "=>" { print $3 }' | sort -u | xargs -r install -m 644 -t "$root/usr/lib"
+    for file; do run_unpacked "$unpacked" --list "$file"; done | awk '$2 == "=>" { print $3 }' | sort -u | while read -r file; do
+        # The loader falls back on this machine's libraries, which fit only on Debian 12.
+        [[ $file == "$unpacked"/* ]] || warn "the image $name needs ${file##*/}, which is in none of its packages"
+        install -m 644 -t "$root/usr/lib" "$file"
+    done
 }
 
 # run_unpacked UNPACKED PROGRAM…: with the loader and the libraries of the packages, whatever this machine has.

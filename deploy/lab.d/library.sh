@@ -12,12 +12,12 @@ libpq_packages="libpq5 libssl3 libgssapi-krb5-2 libkrb5-3 libk5crypto3 libkrb5su
     libp11-kit0 libffi8 libidn2-0 libunistring2 libtasn1-6 libnettle8 libhogweed6 libgmp10 zlib1g libc6"
 image_packages+=(
     [redis]="redis-tools libatomic1 libjemalloc2 liblzf1 libssl3 libsystemd0 libcap2 libgcrypt20 libgpg-error0 liblzma5 libzstd1 liblz4-1
-        busybox util-linux libcap-ng0 libc6"
+        libstdc++6 libgcc-s1 busybox util-linux libcap-ng0 libc6"
     [postgres]="postgresql-15 postgresql-client-15 $libpq_packages libpam0g libaudit1 libcap-ng0 libxml2 libxslt1.1 libicu72 libstdc++6 libgcc-s1
         libsystemd0 libcap2 libgcrypt20 libgpg-error0 liblzma5 libzstd1 liblz4-1 libuuid1 libreadline8 libtinfo6 tzdata libc-bin busybox util-linux"
     [python]="python3.11-minimal libpython3.11-minimal libpython3.11-stdlib python3-redis python3-async-timeout python3-deprecated python3-wrapt
-        python3-packaging python3-psycopg2 $libpq_packages libbz2-1.0 libcrypt1 libexpat1 liblzma5 libncursesw6 libreadline8 libsqlite3-0 libtinfo6
-        libuuid1 busybox"
+        python3-packaging python3-pika python3-psycopg2 $libpq_packages libbz2-1.0 libcrypt1 libexpat1 liblzma5 libncursesw6 libreadline8 libsqlite3-0
+        libtinfo6 libuuid1 busybox"
     [webserver]="nginx nginx-common gettext-base busybox libc6 libcrypt1 libpcre2-8-0 libssl3 zlib1g"
 )
 
@@ -29,6 +29,7 @@ redis_files() {
     ln -s redis-check-rdb "$2/usr/bin/redis-server"
     install -m 755 "$image_recipes/library/redis/entrypoint" "$2/usr/bin/entrypoint"
     add_user "$2" redis /data
+    chmod 1777 "$2/data" # for 'user: redis'. In the official image it belongs to that user, but here all files belong to root
 }
 
 redis_config() {
@@ -70,7 +71,7 @@ python_files() {
     cp -r "$1/$library" "$2/usr/lib/"
     cp -r "$1/usr/lib/python3" "$2/usr/lib/"
     rm -rf "$2/$library"/lib-dynload/{_dbm,nis}.*.so "$2/$library"/{lib2to3,pydoc_data}
-    install_libraries "$1" "$2" "$2/$library"/lib-dynload/*.so "$2/$packages"/{psycopg2,wrapt}/*.so
+    install_libraries "$1" "$2" "$2/$library"/lib-dynload/*.so "$2/$packages"/*/*.so
     PYTHONHOME=$2/usr run_unpacked "$1" "$2/usr/bin/python3.11" \
         -m compileall -q -s "$2" --invalidation-mode unchecked-hash "$2/$library" "$2/$packages"
 }

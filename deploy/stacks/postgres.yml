@@ -90,7 +90,7 @@ configs:
           postgresql:
             use_pg_rewind: true
             remove_data_directory_on_rewind_failure: true
-            parameters: {wal_keep_size: 1GB}
+            parameters: {wal_keep_size: 1GB, wal_retrieve_retry_interval: 500ms}
 
 networks:
   default:

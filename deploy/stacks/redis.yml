@@ -39,19 +39,21 @@ services:
     configs: [sentinel.sh]
     volumes: ["data:/data"]
     x-cluster-readiness:
-      test: redis-cli -p 26379 sentinel ckquorum redis | grep -q '^OK 3\|^OK 2'
+      test: redis-cli -p 26379 sentinel ckquorum redis | grep -q ^OK
       interval: 2s
       retries: 5
     deploy: *one-per-node
 
 configs:
   # A primary that restarts must not take writes while Sentinel may be promoting a replica: they would be lost. So it
-  # resumes only if no other member runs, or if Sentinel still names it after a minute. Replicas wait for a primary,
-  # so that an outdated one cannot be promoted after a cold start.
+  # resumes only if no other member runs, or if the Sentinels still name it after a minute. Replicas wait for a
+  # primary, so that an outdated one cannot be promoted after a cold start.
   redis.sh:
     content: |
-      me=$$(hostname) waited=0
-      role() { timeout 3 redis-cli -h "$$1" role 2>/dev/null | head -n 1; }
+      me=$$(hostname) deadline=$$(($$(date +%s) + 60))
+      ask() { timeout 2 redis-cli -h "$$@" 2>/dev/null | head -n 1; }
+      majority() { for n in 1 2 3; do ask sentinel-$$n -p 26379 sentinel get-master-addr-by-name redis; done | sort | uniq -d; }
+      alone() { [ -z "$$(for n in 1 2 3; do ask redis-$$n ping; done)" ]; }
       start() {
         exec redis-server --requirepass "$$REDISCLI_AUTH" --masterauth "$$REDISCLI_AUTH" --replica-announce-ip "$$me" \
           --appendonly yes --appendfsync always --min-replicas-to-write 1 --min-replicas-max-lag 3 \
@@ -59,10 +61,10 @@ configs:
       }
       trap exit TERM
       while sleep 1; do
-        primary=$$(timeout 3 redis-cli -h tasks.sentinel -p 26379 sentinel get-master-addr-by-name redis | head -n 1)
+        primary=$$(majority)
         case $$primary in
-          "$$me") [ -n "$$(role redis-1)$$(role redis-2)$$(role redis-3)" ] && [ $$((waited += 1)) -lt 60 ] || start ;;
-          redis-*) [ "$$(role "$$primary")" != master ] || start --replicaof "$$primary" 6379 ;;
+          "$$me") if [ "$$(date +%s)" -ge $$deadline ] || alone; then start; fi ;;
+          redis-*) if [ "$$(ask "$$primary" role)" = master ]; then start --replicaof "$$primary" 6379; fi ;;
         esac
         echo "waiting for the primary ($${primary:-unknown}) or a failover"
       done

@@ -58,6 +58,7 @@ internal static class Program
         ("volumes", VolumeBenchmark.RunAsync),
         ("failover", FailoverBenchmark.RunAsync),
         ("outages", Outages.OutageBenchmark.RunAsync),
+        ("databases", Databases.DatabaseBenchmark.RunAsync),
         ("clone", Clones.CloneBenchmark.RunAsync),
         ("restore", RestoreBenchmark.RunAsync),
     ];

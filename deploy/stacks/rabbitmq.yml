@@ -25,7 +25,7 @@ services:
     x-cluster-readiness:
       test: >-
         echo 'rabbit:is_booted() andalso [Q || {Q, S} <- ets:tab2list(ra_state), S /= leader, S /= follower] == [].'
-        | erl_call -sname rabbit -R -e | grep -q true
+        | erl_call -sname rabbit -R -e | grep -q 'ok, true'
       interval: 2s
       retries: 5
     stop_grace_period: 2m

@@ -66,6 +66,10 @@ internal static class EndpointFilter
                 cutOff.Add(service.Key);
         }
 
+        HashSet<ServiceId> served = [.. decided.Values.Select(static task => task.ServiceId).Except(cutOff)];
+        foreach (TaskEndpoint task in table.Tasks.Where(task => served.Contains(task.ServiceId) && IsLostMember(task, reachOf)))
+            decided[task.Id] = task with { Role = MemberRole.Standby };
+
         ValueList<TaskEndpoint> tasks = [.. table.Tasks.Select(task => decided.GetValueOrDefault(task.Id, task))];
         return (table with { Tasks = tasks }, [.. cutOff.Order()]);
     }
@@ -76,6 +80,10 @@ internal static class EndpointFilter
             return true;
         return IsCandidate(task) && reachOf(task) > TaskReach.Unknown;
     }
+
+    /// <summary>A member's replacement waits for its data, perhaps for ever, so its clients must not wait for the replacement.</summary>
+    private static bool IsLostMember(TaskEndpoint task, Func<TaskEndpoint, TaskReach> reachOf) =>
+        task is { Role: MemberRole.Peer, Absence: EndpointAbsence.ServesIfReachable } && reachOf(task) == TaskReach.Unreachable;
 
     /// <summary>A task of a node that is down needs evidence that it still works.</summary>
     private static TaskEndpoint Admit(TaskEndpoint task, Func<TaskEndpoint, TaskReach> reachOf)

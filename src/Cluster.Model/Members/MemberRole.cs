@@ -8,7 +8,7 @@ public enum MemberRole
     /// <summary>A member without a primary check.</summary>
     Peer = 1,
 
-    /// <summary>It does not count as the primary. Nodes reset the connections that reached it through its service.</summary>
+    /// <summary>It is not the primary, or a node has given it up as lost. Nodes reset the connections that reached it through its service.</summary>
     Standby = 2,
     Primary = 3,
 }

@@ -48,7 +48,7 @@ public sealed class MemberTests(SmallLabFixture fixture, ITestOutputHelper outpu
             (await lab.ClusterAsync(["network", "create", "members-other"], ct)).OrThrow();
             await DeployAsync(lab, ct);
             Assert.Equal(addresses, await AddressesAsync(lab, ct));
-            Assert.Contains($"{addresses[1]} db-2", await InMemberAsync(lab, 1, $"nslookup {addresses[1]} | sed -n 's/.*name = /{addresses[1]} /p'", ct), StringComparison.Ordinal);
+            Assert.Contains("name = db-2", await InMemberAsync(lab, 1, $"nslookup {addresses[1]}", ct), StringComparison.Ordinal);
 
             string[] nodes = [await InMemberAsync(lab, 1, "echo $NODE", ct), await InMemberAsync(lab, 2, "echo $NODE", ct)];
             Assert.NotEqual(nodes[0], nodes[1]);

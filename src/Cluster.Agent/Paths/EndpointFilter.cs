@@ -67,7 +67,11 @@ internal static class EndpointFilter
         }
 
         HashSet<ServiceId> served = [.. decided.Values.Select(static task => task.ServiceId).Except(cutOff)];
-        foreach (TaskEndpoint task in table.Tasks.Where(task => served.Contains(task.ServiceId) && IsLostMember(task, reachOf)))
+        foreach (
+            TaskEndpoint task in table.Tasks.Where(task =>
+                served.Contains(task.ServiceId) && IsLostMember(task, reachOf)
+            )
+        )
             decided[task.Id] = task with { Role = MemberRole.Standby };
 
         ValueList<TaskEndpoint> tasks = [.. table.Tasks.Select(task => decided.GetValueOrDefault(task.Id, task))];
@@ -83,7 +87,8 @@ internal static class EndpointFilter
 
     /// <summary>A member's replacement waits for its data, perhaps for ever, so its clients must not wait for the replacement.</summary>
     private static bool IsLostMember(TaskEndpoint task, Func<TaskEndpoint, TaskReach> reachOf) =>
-        task is { Role: MemberRole.Peer, Absence: EndpointAbsence.ServesIfReachable } && reachOf(task) == TaskReach.Unreachable;
+        task is { Role: MemberRole.Peer, Absence: EndpointAbsence.ServesIfReachable }
+        && reachOf(task) == TaskReach.Unreachable;
 
     /// <summary>A task of a node that is down needs evidence that it still works.</summary>
     private static TaskEndpoint Admit(TaskEndpoint task, Func<TaskEndpoint, TaskReach> reachOf)

@@ -5,7 +5,10 @@ namespace Cluster.Control.Members;
 /// <summary>Why a member gets no node yet, although one is suitable.</summary>
 internal sealed record SlotWait(string Text, TaskCause Cause)
 {
-    public static readonly SlotWait ForPredecessor = new("waits for the previous task to stop", TaskCause.AwaitingPredecessor);
+    public static readonly SlotWait ForPredecessor = new(
+        "waits for the previous task to stop",
+        TaskCause.AwaitingPredecessor
+    );
 
     /// <summary>
     /// Whether a task that fits nowhere lacks only the place of the task that it replaces. The usual explanation would advise

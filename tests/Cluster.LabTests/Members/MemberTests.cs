@@ -48,9 +48,17 @@ public sealed class MemberTests(SmallLabFixture fixture, ITestOutputHelper outpu
             (await lab.ClusterAsync(["network", "create", "members-other"], ct)).OrThrow();
             await DeployAsync(lab, ct);
             Assert.Equal(addresses, await AddressesAsync(lab, ct));
-            Assert.Contains("name = db-2", await InMemberAsync(lab, 1, $"nslookup {addresses[1]}", ct), StringComparison.Ordinal);
+            Assert.Contains(
+                "name = db-2",
+                await InMemberAsync(lab, 1, $"nslookup {addresses[1]}", ct),
+                StringComparison.Ordinal
+            );
 
-            string[] nodes = [await InMemberAsync(lab, 1, "echo $NODE", ct), await InMemberAsync(lab, 2, "echo $NODE", ct)];
+            string[] nodes =
+            [
+                await InMemberAsync(lab, 1, "echo $NODE", ct),
+                await InMemberAsync(lab, 2, "echo $NODE", ct),
+            ];
             Assert.NotEqual(nodes[0], nodes[1]);
             await RemoveAsync(lab, ct);
             (await lab.ClusterAsync(["network", "rm", "members-other"], ct)).OrThrow();
@@ -59,7 +67,9 @@ public sealed class MemberTests(SmallLabFixture fixture, ITestOutputHelper outpu
         });
 
     private static async Task DeployAsync(Lab lab, CancellationToken ct) =>
-        (await lab.ClusterWithInputAsync(lab.Managers[0], StackFile, ["stack", "deploy", "-c", "-", "members"], ct)).OrThrow();
+        (
+            await lab.ClusterWithInputAsync(lab.Managers[0], StackFile, ["stack", "deploy", "-c", "-", "members"], ct)
+        ).OrThrow();
 
     private static async Task RemoveAsync(Lab lab, CancellationToken ct) =>
         (await lab.ClusterAsync(["stack", "rm", "members"], ct)).OrThrow();
@@ -68,12 +78,16 @@ public sealed class MemberTests(SmallLabFixture fixture, ITestOutputHelper outpu
         [await InMemberAsync(lab, 1, "hostname -i", ct), await InMemberAsync(lab, 2, "hostname -i", ct)];
 
     private static async Task<string> InMemberAsync(Lab lab, int slot, string script, CancellationToken ct) =>
-        (await lab.ClusterAsync(["task", "exec", $"members_db.{slot}", "sh", "-c", script], ct)).OrThrow().Output.Trim();
+        (await lab.ClusterAsync(["task", "exec", $"members_db.{slot}", "sh", "-c", script], ct))
+            .OrThrow()
+            .Output.Trim();
 
     /// <summary>Every node opens idle connections by name, port and route. A switchover must end these, and no other.</summary>
     private static async Task FollowsThePrimaryAsync(Lab lab, CancellationToken ct)
     {
-        string[] clients = (await lab.ClusterAsync(["service", "ps", "--quiet", "members_client"], ct)).OrThrow().Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        string[] clients = (await lab.ClusterAsync(["service", "ps", "--quiet", "members_client"], ct))
+            .OrThrow()
+            .Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         await AllReachAsync(lab, clients, "db-1", ct);
 
         await InMemberAsync(lab, 2, "sleep 900 | nc db-1 7000 >/dev/null 2>&1 &", ct);
@@ -81,13 +95,22 @@ public sealed class MemberTests(SmallLabFixture fixture, ITestOutputHelper outpu
         await HasConnectionsAsync(lab, idle.Length + 1, ct);
 
         await InMemberAsync(lab, 1, "rm /tmp/primary", ct);
-        Assert.All(await Task.WhenAll(idle).WaitAsync(Eventually.Patience, ct), static one => Assert.Equal("db-1", one.Output.Trim()));
+        Assert.All(await Task.WhenAll(idle).WaitAsync(Eventually.Patience, ct), static one =>
+            Assert.Equal("db-1", one.Output.Trim())
+        );
         await AllReachAsync(lab, clients, "", ct);
-        Assert.Contains("no task passes the primary check", (await lab.ClusterAsync(["explain", "members_db"], ct)).Output, StringComparison.Ordinal);
+        Assert.Contains(
+            "no task passes the primary check",
+            (await lab.ClusterAsync(["explain", "members_db"], ct)).Output,
+            StringComparison.Ordinal
+        );
 
         await InMemberAsync(lab, 2, "touch /tmp/primary", ct);
         await AllReachAsync(lab, clients, "db-2", ct);
-        Assert.Equal("1", await InMemberAsync(lab, 2, "netstat -tn | awk '$5 ~ /:7000$/ && $6 == \"ESTABLISHED\"' | wc -l", ct));
+        Assert.Equal(
+            "1",
+            await InMemberAsync(lab, 2, "netstat -tn | awk '$5 ~ /:7000$/ && $6 == \"ESTABLISHED\"' | wc -l", ct)
+        );
     }
 
     private static Task HasConnectionsAsync(Lab lab, int count, CancellationToken ct) =>
@@ -96,7 +119,12 @@ public sealed class MemberTests(SmallLabFixture fixture, ITestOutputHelper outpu
             Eventually.Patience,
             async token =>
             {
-                string found = await InMemberAsync(lab, 1, "netstat -tn | grep -c ':7000 .*ESTABLISHED' || true", token);
+                string found = await InMemberAsync(
+                    lab,
+                    1,
+                    "netstat -tn | grep -c ':7000 .*ESTABLISHED' || true",
+                    token
+                );
                 return found == $"{count}" ? null : $"it has {found}";
             },
             ct
@@ -110,17 +138,26 @@ public sealed class MemberTests(SmallLabFixture fixture, ITestOutputHelper outpu
             {
                 CommandResult[] results = await Task.WhenAll(Connect(lab, clients, "timeout 10 head -n 1", token));
                 string[] reached = [.. results.Select(static result => result.Output.Trim())];
-                return Array.TrueForAll(reached, name => name == member) ? null : $"they reach {string.Join(',', reached)}";
+                return Array.TrueForAll(reached, name => name == member)
+                    ? null
+                    : $"they reach {string.Join(',', reached)}";
             },
             ct
         );
 
     /// <summary>Connects from each client task by name, and through the port and the route of each node, and reads with the command.</summary>
-    private static IEnumerable<Task<CommandResult>> Connect(Lab lab, string[] clients, string read, CancellationToken ct) =>
+    private static IEnumerable<Task<CommandResult>> Connect(
+        Lab lab,
+        string[] clients,
+        string read,
+        CancellationToken ct
+    ) =>
         [
-            .. clients.Select(task => lab.ClusterAsync(["task", "exec", task, "sh", "-c", $"exec 3>&1; nc db 7000 -e sh -c '{read} >&3'"], ct)),
+            .. clients.Select(task =>
+                lab.ClusterAsync(["task", "exec", task, "sh", "-c", $"exec 3>&1; nc db 7000 -e sh -c '{read} >&3'"], ct)
+            ),
             .. from host in lab.Hosts
-               from port in (int[])[PublishedPort, RoutedPort]
-               select lab.ExecuteAsync("lan", ["bash", "-c", $"{read} </dev/tcp/{Lab.AddressOf(host)}/{port}"], ct),
+            from port in (int[])[PublishedPort, RoutedPort]
+            select lab.ExecuteAsync("lan", ["bash", "-c", $"{read} </dev/tcp/{Lab.AddressOf(host)}/{port}"], ct),
         ];
 }

@@ -23,7 +23,9 @@ public sealed class FixedAddressStackTests
     public void Two_services_with_one_address_are_refused()
     {
         StackSpec stack = StackOf("10.9.0.0/24", "10.9.0.7", "10.9.0.7");
-        string error = _scene.Control.Refuses(tx => StackCommands.Deploy(tx, stack, prune: false, _scene.Control.Ids)).Message;
+        string error = _scene
+            .Control.Refuses(tx => StackCommands.Deploy(tx, stack, prune: false, _scene.Control.Ids))
+            .Message;
         Assert.Contains("it is reserved for app_s0.1", error, StringComparison.Ordinal);
     }
 
@@ -31,7 +33,11 @@ public sealed class FixedAddressStackTests
     public void A_network_without_a_subnet_still_deploys_with_a_warning()
     {
         string warning = Assert.Single(Deploy(StackOf("", "172.20.0.5")).Warnings);
-        Assert.Contains("ipv4_address has no effect: network app_net was created without a subnet", warning, StringComparison.Ordinal);
+        Assert.Contains(
+            "ipv4_address has no effect: network app_net was created without a subnet",
+            warning,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -42,7 +48,11 @@ public sealed class FixedAddressStackTests
 
         string warning = Assert.Single(Deploy(StackOf("10.9.0.0/24", "", "10.9.0.2")).Warnings);
 
-        Assert.Contains("10.9.0.2 is not free: it is the virtual IP of service app_s0", warning, StringComparison.Ordinal);
+        Assert.Contains(
+            "10.9.0.2 is not free: it is the virtual IP of service app_s0",
+            warning,
+            StringComparison.Ordinal
+        );
         Assert.Equal(before, AddressOf("app_s1"));
     }
 
@@ -52,7 +62,15 @@ public sealed class FixedAddressStackTests
         return new()
         {
             Name = "app",
-            Networks = [new() { Name = "app_net", Labels = labels, Subnet = subnet.Length > 0 ? Subnet.Parse(subnet) : default }],
+            Networks =
+            [
+                new()
+                {
+                    Name = "app_net",
+                    Labels = labels,
+                    Subnet = subnet.Length > 0 ? Subnet.Parse(subnet) : default,
+                },
+            ],
             Services = [.. addresses.Select(ServiceOf)],
         };
 
@@ -62,17 +80,26 @@ public sealed class FixedAddressStackTests
                 Name = $"app_s{number}",
                 Labels = labels,
                 Container = new() { Image = "lab/web:1" },
-                Networks = [new("app_net", default, []) { Address = address.Length > 0 ? NetworkAddress.Parse(address) : default }],
+                Networks =
+                [
+                    new("app_net", default, [])
+                    {
+                        Address = address.Length > 0 ? NetworkAddress.Parse(address) : default,
+                    },
+                ],
             };
     }
 
     private DeployRemarks Deploy(StackSpec stack)
     {
-        StackDeployment deployment = _scene.Control.Do(tx => StackCommands.Deploy(tx, stack, prune: false, _scene.Control.Ids));
+        StackDeployment deployment = _scene.Control.Do(tx =>
+            StackCommands.Deploy(tx, stack, prune: false, _scene.Control.Ids)
+        );
         DeployRemarks remarks = DeployRemarks.Of(_scene.Control.State, stack, deployment, seesAll: true);
         _scene.Run(30);
         return remarks;
     }
 
-    private string AddressOf(string service) => _scene.AddressesOf(_scene.Control.State.FindServiceByName(service)!.Id).Single().ToString();
+    private string AddressOf(string service) =>
+        _scene.AddressesOf(_scene.Control.State.FindServiceByName(service)!.Id).Single().ToString();
 }

@@ -155,11 +155,19 @@ public sealed class MemberLimitTests
     [Fact]
     public void A_replacement_that_needs_the_place_of_its_predecessor_says_only_that()
     {
-        ServiceId db = _scene.Start("db", 3, static spec => MemberScene.WithData(spec) with { Placement = new() { MaxReplicasPerNode = 1 } });
+        ServiceId db = _scene.Start("db", 3, static spec =>
+            MemberScene.WithData(spec) with
+            {
+                Placement = new() { MaxReplicasPerNode = 1 },
+            }
+        );
 
         Control.UpdateImage(db, "lab/web:2");
         Control.Settle();
-        Assert.Equal("waits for the previous task to stop", string.Concat(Control.CurrentOf(db).Select(static task => task.Status.Error)));
+        Assert.Equal(
+            "waits for the previous task to stop",
+            string.Concat(Control.CurrentOf(db).Select(static task => task.Status.Error))
+        );
 
         _scene.Run(60);
         Assert.Equal((UpdateState.Completed, 2), (_scene.Service(db).Update!.State, _scene.FewestReady));

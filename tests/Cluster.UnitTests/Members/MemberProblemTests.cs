@@ -21,7 +21,12 @@ public sealed class MemberProblemTests
     {
         foreach (NodeId node in _scene.Nodes)
         {
-            _scene.Control.SetNode(node, static one => one with { Description = one.Description with { FeatureLevel = 4 } });
+            _scene.Control.SetNode(node, static one =>
+                one with
+                {
+                    Description = one.Description with { FeatureLevel = 4 },
+                }
+            );
         }
 
         ServiceId db = _scene.Control.AddService("db", 3, MemberScene.WithPrimaryCheck);
@@ -57,7 +62,12 @@ public sealed class MemberProblemTests
     [Fact]
     public void An_update_that_waits_for_a_member_names_it_and_the_override()
     {
-        ServiceId db = _scene.Control.AddService("db", 3, static spec => MemberScene.WithData(spec) with { Placement = new Placement { MaxReplicasPerNode = 1 } });
+        ServiceId db = _scene.Control.AddService("db", 3, static spec =>
+            MemberScene.WithData(spec) with
+            {
+                Placement = new Placement { MaxReplicasPerNode = 1 },
+            }
+        );
         _scene.Run(5);
         _scene.Control.SetState(_scene.Control.CurrentOf(db)[2].NodeId, NodeState.Down);
         _scene.Run(5);

@@ -20,7 +20,12 @@ public sealed class MemberResetTests
     [InlineData(MemberRole.None, true, "Unreachable Good", false)]
     [InlineData(MemberRole.Primary, false, "Unreachable Good", true)]
     [InlineData(MemberRole.Primary, false, "Unreachable", false)]
-    public void Resets_only_if_another_member_can_take_over(MemberRole role, bool isNodeDown, string reaches, bool isReset)
+    public void Resets_only_if_another_member_can_take_over(
+        MemberRole role,
+        bool isNodeDown,
+        string reaches,
+        bool isReset
+    )
     {
         TaskReach[] reach = [.. reaches.Split(' ').Select(Enum.Parse<TaskReach>)];
         TaskEndpoint[] tasks = [.. Enumerable.Range(1, reach.Length).Select(slot => Member(slot, role))];
@@ -31,7 +36,9 @@ public sealed class MemberResetTests
             tasks[0] = tasks[0] with { TakesConnections = false, Absence = EndpointAbsence.ServesIfReachable };
         }
 
-        demotions.Follow(EndpointFilter.Apply(new NetworkTable([], [], [.. tasks]), task => reach[task.Slot - 1]).Table);
+        demotions.Follow(
+            EndpointFilter.Apply(new NetworkTable([], [], [.. tasks]), task => reach[task.Slot - 1]).Table
+        );
 
         Assert.Equal(isReset ? [1] : [], demotions.Take().Select(static task => task.Slot));
     }

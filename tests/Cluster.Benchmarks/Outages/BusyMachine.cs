@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Cluster.Benchmarks.Labs;
+using Cluster.LabTests.Outages.Site;
 using static System.FormattableString;
 
 namespace Cluster.Benchmarks.Outages;

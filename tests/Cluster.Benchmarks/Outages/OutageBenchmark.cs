@@ -20,8 +20,8 @@ internal static class OutageBenchmark
 
     public static async Task RunAsync(TextWriter output, CancellationToken ct)
     {
-        Dictionary<string, Fault> faults = Faults.All.Append(BusyMachine.Row).ToDictionary(static fault => fault.Name);
-        string[] names = Selection("OUTAGE_FAULTS", faults.Keys) ?? [.. Faults.All.Select(static fault => fault.Name)];
+        Dictionary<string, Fault> faults = SiteFaults.All.Append(BusyMachine.Row).ToDictionary(static fault => fault.Name);
+        string[] names = Selection("OUTAGE_FAULTS", faults.Keys) ?? [.. SiteFaults.All.Select(static fault => fault.Name)];
         string[] products = Selection("OUTAGE_PRODUCTS", Products) ?? Products;
         if (products.Contains("swarm") && !SwarmOptions.KernelHasIpvs)
             await output.WriteLineAsync("This kernel has no IPVS, so Swarm uses DNS round robin and a host port.\n");
@@ -50,12 +50,13 @@ internal static class OutageBenchmark
     private static async Task<string> MeasureAsync(Fault fault, string product, CancellationToken ct)
     {
         bool isSwarm = product == "swarm";
-        if (isSwarm && !fault.AppliesToSwarm)
+        bool lacksMesh = fault.NeedsRoutingMesh && !SwarmOptions.KernelHasIpvs;
+        if (isSwarm && (!fault.AppliesToSwarm || lacksMesh))
             return "does not apply";
         try
         {
             await using BenchmarkLab hosts = await StartLabAsync(product, ct);
-            FaultyLab lab = new(hosts, isSwarm, ct);
+            FaultyLab lab = new(new BenchmarkTarget(hosts, isSwarm, ct), ct);
             await fault.Prepare(lab);
             await OutageSite.DeployAsync(lab, fault, ct);
 

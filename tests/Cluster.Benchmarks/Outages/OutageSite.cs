@@ -4,7 +4,7 @@ using Cluster.LabTests.Outages.Site;
 
 namespace Cluster.Benchmarks.Outages;
 
-/// <summary>Deploys the site, with each task on the node that <see cref="Faults"/> expects.</summary>
+/// <summary>Deploys the site, with each task on the node that <see cref="SiteFaults"/> expects.</summary>
 internal static class OutageSite
 {
     public static async Task DeployAsync(FaultyLab lab, Fault fault, CancellationToken ct)

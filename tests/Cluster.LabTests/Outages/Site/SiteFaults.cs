@@ -1,11 +1,7 @@
-using Cluster.Benchmarks.Labs;
-using Cluster.Benchmarks.Swarm;
-using Cluster.LabTests.Outages.Site;
-
-namespace Cluster.Benchmarks.Outages;
+namespace Cluster.LabTests.Outages.Site;
 
 /// <summary>The faults. The store runs on m1; m2, m3 and w1 each run one task of web and one of api.</summary>
-internal static class Faults
+internal static class SiteFaults
 {
     private const string ToManagers = "iifname w1 tcp dport 2377";
     private const string OneInTen = "numgen random mod 10 == 0";
@@ -34,21 +30,21 @@ internal static class Faults
         {
             UsesOnlyWorker = true,
             BootSeconds = 10,
-            AppliesToSwarm = SwarmOptions.KernelHasIpvs,
+            NeedsRoutingMesh = true,
         },
         new("flapping", FlapAsync),
         new("daemon-frozen", FreezeDaemonAsync) { HoldSeconds = 45 },
         new("daemon-down", StopDaemonAsync) { HoldSeconds = 45 },
-        new("containerd-frozen", FreezeContainerdAsync),
+        new("containerd-frozen", FreezeContainerdAsync) { NeedsWorkerTasks = true },
         new("proxy-frozen", lab => lab.FreezeProgramAsync("--serve-routes"))
         {
             HasBalancer = false,
             AppliesToSwarm = false,
         },
-        new("dns-frozen", lab => lab.FreezeProgramAsync("--serve-dns")) { HoldSeconds = 40, AppliesToSwarm = false },
-        new("task-frozen", lab => lab.FreezeTaskAsync("api")),
-        new("checked-task-frozen", lab => lab.FreezeTaskAsync("web")),
-        new("task-crash", lab => lab.CrashApiAsync()) { HoldSeconds = 10 },
+        new("dns-frozen", lab => lab.FreezeProgramAsync("--serve-dns")) { HoldSeconds = 40, AppliesToSwarm = false, NeedsWorkerTasks = true },
+        new("task-frozen", lab => lab.FreezeTaskAsync("api")) { NeedsWorkerTasks = true },
+        new("checked-task-frozen", lab => lab.FreezeTaskAsync("web")) { NeedsWorkerTasks = true },
+        new("task-crash", lab => lab.CrashApiAsync()) { HoldSeconds = 10, NeedsWorkerTasks = true },
         new("store-down", StopStoreAsync)
         {
             Page = SiteTiers.PageWithoutStore,
@@ -57,7 +53,7 @@ internal static class Faults
         },
         new("quorum-cut", lab => lab.DropAsync("tcp dport 2377")) { HoldSeconds = 40 },
         new("quorum", lab => lab.StopDaemonsAsync("m2", "m3")) { HoldSeconds = 40 },
-        new("quorum-crash", lab => WithoutQuorumAsync(lab, lab.CrashApiAsync)) { Page = SiteTiers.PageWithoutStore },
+        new("quorum-crash", lab => WithoutQuorumAsync(lab, lab.CrashApiAsync)) { Page = SiteTiers.PageWithoutStore, NeedsWorkerTasks = true },
         new("quorum-reboot", lab => WithoutQuorumAsync(lab, () => lab.RebootAsync("w1")))
         {
             Page = SiteTiers.PageWithoutStore,
@@ -69,7 +65,7 @@ internal static class Faults
         new("disk-full", FillDiskAsync) { Prepare = ShrinkDiskAsync, AppliesToSwarm = false },
     ];
 
-    private static string WorkerState => $"/var/lib/cluster-lab/{BenchmarkLab.Name}/w1";
+    private static string WorkerState(FaultyLab lab) => $"/var/lib/cluster-lab/{lab.Name}/w1";
 
     /// <summary>The leader must not be the store's node.</summary>
     private static async Task MoveLeaderAsync(FaultyLab lab)
@@ -135,7 +131,7 @@ internal static class Faults
     private static async Task ChangeAddressAsync(FaultyLab lab, string host)
     {
         const string other = "10.99.0.99";
-        string own = BenchmarkLab.AddressOf(host).ToString();
+        string own = lab.AddressOf(host);
         lab.Avoid(host);
         await MoveAsync(own, other);
         lab.OnRepair(() => MoveAsync(other, own));
@@ -153,14 +149,15 @@ internal static class Faults
     /// <summary>Moves the worker's state to a file system of 300 MB. The copy loses the space that the agent has reserved.</summary>
     private static async Task ShrinkDiskAsync(FaultyLab lab)
     {
+        string state = WorkerState(lab);
         await lab.RunAsync("kill", "w1", "--all");
         await lab.ShellAsync(
             $"""
-            findmnt -rno TARGET | grep ^{WorkerState}/ | sort -r | xargs -r umount
-            truncate -s 300M {WorkerState}.disk
-            mkfs.ext4 -qm0 -d {WorkerState} {WorkerState}.disk
-            mount -o loop {WorkerState}.disk {WorkerState}
-            fallocate -n -l 1M {WorkerState}/agent/tasks
+            findmnt -rno TARGET | grep ^{state}/ | sort -r | xargs -r umount
+            truncate -s 300M {state}.disk
+            mkfs.ext4 -qm0 -d {state} {state}.disk
+            mount -o loop {state}.disk {state}
+            fallocate -n -l 1M {state}/agent/tasks
             """
         );
         await lab.RunAsync("start", "w1");
@@ -169,14 +166,15 @@ internal static class Faults
     /// <summary>Like a runaway writer, it also takes the space that is freed later.</summary>
     private static async Task FillDiskAsync(FaultyLab lab)
     {
-        lab.OnRepair(() => lab.ShellAsync($"rm {WorkerState}/filler"));
+        string state = WorkerState(lab);
+        lab.OnRepair(() => lab.ShellAsync($"rm {state}/filler"));
         await FillAsync(seconds: 10);
         await lab.UpdateAsync("api");
         await FillAsync(seconds: 25);
 
         Task FillAsync(int seconds) =>
             lab.ShellAsync(
-                $"while ((SECONDS < {seconds})); do dd if=/dev/zero bs=1k count=300k || sleep 0.5; done >>{WorkerState}/filler"
+                $"while ((SECONDS < {seconds})); do dd if=/dev/zero bs=1k count=300k || sleep 0.5; done >>{state}/filler"
             );
     }
 }

@@ -1,19 +1,16 @@
-using System.Text.RegularExpressions;
-using Cluster.Benchmarks.Labs;
-using Cluster.Benchmarks.Swarm;
-using Cluster.LabTests.Outages.Site;
-
-namespace Cluster.Benchmarks.Outages;
+namespace Cluster.LabTests.Outages.Site;
 
 /// <summary>Breaks a lab of Cluster or Swarm, and remembers how to repair it. Faults of processes hit w1.</summary>
-internal sealed class FaultyLab(BenchmarkLab lab, bool isSwarm, CancellationToken ct)
+internal sealed class FaultyLab(IFaultTarget lab, CancellationToken ct)
 {
     public static readonly string[] Hosts = ["m1", "m2", "m3", "w1"];
 
     private readonly Queue<Func<Task>> _repairs = [];
     private volatile string[] _avoided = [];
 
-    public bool IsSwarm => isSwarm;
+    public string Name => lab.Name;
+
+    public bool IsSwarm => lab.IsSwarm;
 
     /// <summary>Hosts through which no visitor enters, so that a balancer's own delay is not measured.</summary>
     public string[] Avoided => _avoided;
@@ -36,13 +33,14 @@ internal sealed class FaultyLab(BenchmarkLab lab, bool isSwarm, CancellationToke
             await repair();
     }
 
-    public Task<string> RunAsync(params string[] arguments) => lab.RunAsync(arguments, ct);
+    public Task<string> RunAsync(params string[] arguments) => lab.RunAsync(arguments);
 
-    public Task<string> ShellAsync(string script) => BenchmarkLab.RunProgramAsync("/bin/bash", ["-ec", script], ct);
+    public Task<string> ShellAsync(string script) => lab.ShellAsync(script);
+
+    public string AddressOf(string host) => lab.AddressOf(host);
 
     /// <summary>Runs the product's command line on a manager.</summary>
-    public Task<string> ManageAsync(string line) =>
-        RunAsync(["exec", "m2", isSwarm ? "docker" : "cluster", .. line.Split(' ')]);
+    public Task<string> ManageAsync(string line) => lab.ManageAsync(line);
 
     public Task UpdateAsync(string tier) => ManageAsync($"service update --detach --force site_{tier}");
 
@@ -50,7 +48,7 @@ internal sealed class FaultyLab(BenchmarkLab lab, bool isSwarm, CancellationToke
 
     /// <summary>A command that fails, as during an election, is repeated.</summary>
     public Task UntilAsync(string condition, Func<Task<bool>> holds) =>
-        Poll.UntilAsync(
+        lab.UntilAsync(
             condition,
             async () =>
             {
@@ -62,8 +60,7 @@ internal sealed class FaultyLab(BenchmarkLab lab, bool isSwarm, CancellationToke
                 {
                     return false;
                 }
-            },
-            ct
+            }
         );
 
     public async Task<string> FindLeaderAsync()
@@ -105,18 +102,16 @@ internal sealed class FaultyLab(BenchmarkLab lab, bool isSwarm, CancellationToke
         foreach (string host in hosts)
         {
             await RunAsync("kill", host);
-            OnRepair(() => RunAsync(isSwarm ? "reboot" : "start", host));
+            OnRepair(() => RunAsync(IsSwarm ? "reboot" : "start", host));
         }
     }
 
-    /// <param name="pattern">A regular expression for the command line.</param>
+    /// <param name="pattern">An extended regular expression for the command line.</param>
     public async Task FreezeProgramAsync(string pattern)
     {
-        LabNode worker = await LabNode.FindAsync(lab, "w1", ct);
-        List<(int Id, string Command)> processes = worker.ReadProcesses(static id =>
-            (id, File.ReadAllText($"/proc/{id}/cmdline").Replace('\0', ' '))
-        );
-        await FreezeAsync($"{processes.First(process => Regex.IsMatch(process.Command, pattern)).Id}");
+        // The product's processes share the host's UTS namespace, and those of containers do not.
+        string matches = await RunAsync("exec", "w1", "sh", "-c", "exec pgrep --ns $$ --nslist uts -f -- \"$0\"", pattern);
+        await FreezeAsync(matches.Split('\n')[0]);
     }
 
     public async Task FreezeTaskAsync(string tier) => await FreezeAsync(await FindTaskProcessAsync(tier));
@@ -139,7 +134,7 @@ internal sealed class FaultyLab(BenchmarkLab lab, bool isSwarm, CancellationToke
     private async Task<string> FindTaskProcessAsync(string tier)
     {
         string file = await ShellAsync(
-            $"grep -ls /{BenchmarkLab.Name}-w1/ /proc/[0-9]*/cgroup | sed s/cgroup/cmdline/ "
+            $"grep -ls /{Name}-w1/ /proc/[0-9]*/cgroup | sed s/cgroup/cmdline/ "
                 + $"| xargs grep -ls {SiteTiers.ConfigOf(tier)} | grep ."
         );
         return file.Split('/')[2];

@@ -1,8 +1,6 @@
-using Cluster.LabTests.Outages.Site;
+namespace Cluster.LabTests.Outages.Site;
 
-namespace Cluster.Benchmarks.Outages;
-
-/// <summary>One row of the benchmark.</summary>
+/// <summary>One row of the benchmark <c>outages</c>, and one fault of the soak test.</summary>
 /// <param name="Name">Selects it in OUTAGE_FAULTS.</param>
 /// <param name="Inject">Causes the fault, and registers its repair.</param>
 internal sealed record Fault(string Name, Func<FaultyLab, Task> Inject)
@@ -28,4 +26,10 @@ internal sealed record Fault(string Name, Func<FaultyLab, Task> Inject)
     public bool HasBalancer { get; init; } = true;
 
     public bool AppliesToSwarm { get; init; } = true;
+
+    /// <summary>Whether it applies to Swarm only with the routing mesh, which needs IPVS.</summary>
+    public bool NeedsRoutingMesh { get; init; }
+
+    /// <summary>Whether it hits a task of the site on the worker, or a process that serves those.</summary>
+    public bool NeedsWorkerTasks { get; init; }
 }

@@ -20,8 +20,11 @@ internal static class OutageBenchmark
 
     public static async Task RunAsync(TextWriter output, CancellationToken ct)
     {
-        Dictionary<string, Fault> faults = SiteFaults.All.Append(BusyMachine.Row).ToDictionary(static fault => fault.Name);
-        string[] names = Selection("OUTAGE_FAULTS", faults.Keys) ?? [.. SiteFaults.All.Select(static fault => fault.Name)];
+        Dictionary<string, Fault> faults = SiteFaults
+            .All.Append(BusyMachine.Row)
+            .ToDictionary(static fault => fault.Name);
+        string[] names = Selection("OUTAGE_FAULTS", faults.Keys)
+            ?? [.. SiteFaults.All.Select(static fault => fault.Name)];
         string[] products = Selection("OUTAGE_PRODUCTS", Products) ?? Products;
         if (products.Contains("swarm") && !SwarmOptions.KernelHasIpvs)
             await output.WriteLineAsync("This kernel has no IPVS, so Swarm uses DNS round robin and a host port.\n");

@@ -47,21 +47,17 @@ internal sealed class FaultyLab(IFaultTarget lab, CancellationToken ct)
     public Task WaitAsync(int seconds) => Task.Delay(TimeSpan.FromSeconds(seconds), TimeProvider.System, ct);
 
     /// <summary>A command that fails, as during an election, is repeated.</summary>
-    public Task UntilAsync(string condition, Func<Task<bool>> holds) =>
-        lab.UntilAsync(
-            condition,
-            async () =>
+    public Task UntilAsync(string condition, Func<Task<bool>> holds) => lab.UntilAsync(condition, async () =>
+        {
+            try
             {
-                try
-                {
-                    return await holds();
-                }
-                catch (InvalidOperationException)
-                {
-                    return false;
-                }
+                return await holds();
             }
-        );
+            catch (InvalidOperationException)
+            {
+                return false;
+            }
+        });
 
     public async Task<string> FindLeaderAsync()
     {
@@ -110,7 +106,14 @@ internal sealed class FaultyLab(IFaultTarget lab, CancellationToken ct)
     public async Task FreezeProgramAsync(string pattern)
     {
         // The product's processes share the host's UTS namespace, and those of containers do not.
-        string matches = await RunAsync("exec", "w1", "sh", "-c", "exec pgrep --ns $$ --nslist uts -f -- \"$0\"", pattern);
+        string matches = await RunAsync(
+            "exec",
+            "w1",
+            "sh",
+            "-c",
+            "exec pgrep --ns $$ --nslist uts -f -- \"$0\"",
+            pattern
+        );
         await FreezeAsync(matches.Split('\n')[0]);
     }
 

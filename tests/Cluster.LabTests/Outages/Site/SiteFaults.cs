@@ -41,7 +41,12 @@ internal static class SiteFaults
             HasBalancer = false,
             AppliesToSwarm = false,
         },
-        new("dns-frozen", lab => lab.FreezeProgramAsync("--serve-dns")) { HoldSeconds = 40, AppliesToSwarm = false, NeedsWorkerTasks = true },
+        new("dns-frozen", lab => lab.FreezeProgramAsync("--serve-dns"))
+        {
+            HoldSeconds = 40,
+            AppliesToSwarm = false,
+            NeedsWorkerTasks = true,
+        },
         new("task-frozen", lab => lab.FreezeTaskAsync("api")) { NeedsWorkerTasks = true },
         new("checked-task-frozen", lab => lab.FreezeTaskAsync("web")) { NeedsWorkerTasks = true },
         new("task-crash", lab => lab.CrashApiAsync()) { HoldSeconds = 10, NeedsWorkerTasks = true },
@@ -53,7 +58,11 @@ internal static class SiteFaults
         },
         new("quorum-cut", lab => lab.DropAsync("tcp dport 2377")) { HoldSeconds = 40 },
         new("quorum", lab => lab.StopDaemonsAsync("m2", "m3")) { HoldSeconds = 40 },
-        new("quorum-crash", lab => WithoutQuorumAsync(lab, lab.CrashApiAsync)) { Page = SiteTiers.PageWithoutStore, NeedsWorkerTasks = true },
+        new("quorum-crash", lab => WithoutQuorumAsync(lab, lab.CrashApiAsync))
+        {
+            Page = SiteTiers.PageWithoutStore,
+            NeedsWorkerTasks = true,
+        },
         new("quorum-reboot", lab => WithoutQuorumAsync(lab, () => lab.RebootAsync("w1")))
         {
             Page = SiteTiers.PageWithoutStore,

@@ -7,7 +7,7 @@ namespace Cluster.LabTests.Labs;
 
 /// <summary>
 /// Begins collections in the order of <see cref="LongestFirst"/>. xunit itself lets them race for the free places, so that a long one may
-/// begin last.
+/// begin last. Those of the tier <c>soak</c> run at the end, each alone: one lab with databases keeps two CPUs busy.
 /// </summary>
 public sealed class InOrder(IMessageSink diagnostics) : XunitTestFramework(diagnostics)
 {
@@ -38,14 +38,21 @@ public sealed class InOrder(IMessageSink diagnostics) : XunitTestFramework(diagn
         protected override async Task<RunSummary> RunTestCollectionsAsync(IMessageBus messages, CancellationTokenSource cancellation)
         {
             RunSummary all = new();
-            await Parallel.ForEachAsync(
-                OrderTestCollections(), new ParallelOptions { MaxDegreeOfParallelism = CollectionsAtOnce }, async (collection, _) =>
+            var collections = OrderTestCollections().ToLookup(static collection => collection.Item2.Exists(RunsAlone));
+            await RunAsync(collections[false], CollectionsAtOnce);
+            await RunAsync(collections[true], atOnce: 1);
+            return all;
+
+            Task RunAsync(IEnumerable<Tuple<ITestCollection, List<IXunitTestCase>>> some, int atOnce) =>
+                Parallel.ForEachAsync(some, new ParallelOptions { MaxDegreeOfParallelism = atOnce }, async (collection, _) =>
                 {
                     if (cancellation.IsCancellationRequested) return;
                     RunSummary one = await RunTestCollectionAsync(messages, collection.Item1, collection.Item2, cancellation);
                     lock (all) all.Aggregate(one);
                 });
-            return all;
         }
+
+        private static bool RunsAlone(IXunitTestCase test) =>
+            test.TestMethod.TestClass.Class.Name.Split('.') is [_, _, "Databases" or "Soak", ..];
     }
 }

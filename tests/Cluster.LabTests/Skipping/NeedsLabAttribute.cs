@@ -20,6 +20,7 @@ public sealed class NeedsLabAttribute : PrerequisiteAttribute
         {
             "Containers" or "Network" or "Packages" => "hosts",
             "Machines" => "machines",
+            "Databases" or "Soak" => "soak",
             "Long" => "long",
             "Stock" => "stock",
             _ => "lab",

@@ -6,7 +6,8 @@ namespace Cluster.LabTests.Tables;
 /// What a host's kernel has to have by what the managers say, as <see cref="KernelTables"/> writes it. Says again, in its own words, what
 /// src/Cluster.Network/README.md promises, and knows nothing of the code that keeps it.
 /// </summary>
-internal sealed class ExpectedTables(ManagedNode host, IReadOnlyList<ManagedNode> nodes, IReadOnlyList<ManagedNetwork> networks)
+internal sealed class ExpectedTables(
+    ManagedNode host, IReadOnlyList<ManagedNode> nodes, IReadOnlyList<ManagedNetwork> networks, IReadOnlySet<string> primaries)
 {
     private readonly IReadOnlyList<ManagedNode> _others = [.. nodes.Where(node => node != host)];
 
@@ -113,13 +114,17 @@ internal sealed class ExpectedTables(ManagedNode host, IReadOnlyList<ManagedNode
         {
             string own = service.Own.Address;
             yield return Row($"{place}rules ip cluster services", own);
-            foreach (ManagedEndpoint task in service.Tasks) yield return Row($"{place}rules ip cluster tasks", own, task.Address);
+            foreach (ManagedEndpoint task in BackendsOf(service)) yield return Row($"{place}rules ip cluster tasks", own, task.Address);
             if (service.Own.Ipv6Address.Length == 0) continue;
             yield return Row($"{place}rules ip6 cluster services", OverIpv6(own));
-            foreach (ManagedEndpoint task in service.Tasks)
+            foreach (ManagedEndpoint task in BackendsOf(service))
                 yield return Row($"{place}rules ip6 cluster tasks", OverIpv6(own), OverIpv6(task.Address));
         }
     }
+
+    /// <summary>The virtual IP of a service with a primary leads only to that.</summary>
+    private IEnumerable<ManagedEndpoint> BackendsOf(ManagedService service) =>
+        service.Tasks.Any(task => primaries.Contains(task.Id)) ? service.Tasks.Where(task => primaries.Contains(task.Id)) : service.Tasks;
 
     private ManagedNode NodeOf(ManagedEndpoint task) => nodes.Single(node => node.Id == task.NodeId);
 

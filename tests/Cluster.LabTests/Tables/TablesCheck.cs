@@ -21,12 +21,13 @@ internal static class TablesCheck
         IReadOnlyList<ManagedNode> nodes = await ManagedNetwork.ListNodesAsync(lab, ct);
         IReadOnlyList<ManagedNetwork> networks = await ManagedNetwork.ListAsync(lab, ct);
         string[] list = ["node", "ps", .. lab.Hosts, "--no-trunc", "--format", TaskRow.Format];
-        ILookup<string, string> tasks = (await lab.ClusterAsync(list, ct)).OrThrow().Lines.Select(TaskRow.Parse)
-            .Where(task => task.IsRunning).ToLookup(task => task.Host, task => task.Id);
+        List<TaskRow> running = [.. (await lab.ClusterAsync(list, ct)).OrThrow().Lines.Select(TaskRow.Parse).Where(task => task.IsRunning)];
+        ILookup<string, string> tasks = running.ToLookup(task => task.Host, task => task.Id);
+        HashSet<string> primaries = [.. running.Where(task => task.IsPrimary).Select(task => task.Id)];
         string[][] differences = await Task.WhenAll(nodes.Select(async node =>
         {
             IReadOnlySet<string> found = await KernelTables.ReadAsync(lab, node, ct);
-            ExpectedTables tables = new(node, nodes, networks);
+            ExpectedTables tables = new(node, nodes, networks, primaries);
             HashSet<string> expected = [.. tables.List(tasks[node.Host], found.Contains(KernelTables.HasIpvs))];
             return expected.Except(found).Select(row => $"{node.Host} lacks {row}")
                 .Concat(found.Except(expected).Select(row => $"{node.Host} should not have {row}")).Order(StringComparer.Ordinal).ToArray();

@@ -36,6 +36,9 @@ internal static partial class KernelTables
         return Read((await lab.ExecuteAsync(node.Host, look, ct)).OrThrow().Output, node.Address).ToHashSet(StringComparer.Ordinal);
     }
 
+    /// <summary>Marks a set whose elements the kernel learns from traffic, and forgets by itself.</summary>
+    private const string ExpiringSet = "\t\tflags dynamic,timeout";
+
     /// <summary>Is there where the kernel has IPVS.</summary>
     public const string HasIpvs = "node: ipvs: IP Virtual Server";
 
@@ -50,6 +53,7 @@ internal static partial class KernelTables
     private static IEnumerable<string> Read(string output, string own)
     {
         string table = "", rules = "", part = "";
+        string? expiring = null;
         Dictionary<string, string> keys = new(StringComparer.Ordinal);
         foreach (string line in output.Split('\n'))
         {
@@ -58,6 +62,8 @@ internal static partial class KernelTables
             if (line.StartsWith("==", StringComparison.Ordinal)) (table, rules, part) = (name, "", "");
             else if (line.StartsWith("table", StringComparison.Ordinal)) (rules, part) = ($" {name}", "");
             else if (heading.Success) part = $" {name}";
+            else if (line == ExpiringSet) expiring = table + rules + part;
+            else if (table + rules + part == expiring) continue;
             else if (table == "keys") keys[line.Split('\t', '/')[^2]] = line.Split('\t')[0];
             else if (!table.EndsWith(": tunnel", StringComparison.Ordinal) || Written().IsMatch(line))
             {

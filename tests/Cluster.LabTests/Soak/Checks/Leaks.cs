@@ -4,7 +4,7 @@ using static System.FormattableString;
 namespace Cluster.LabTests.Soak.Checks;
 
 /// <summary>
-/// Nothing may remain that no task owns. A process may use what its program used on the empty cluster, a share for
+/// Nothing may remain that no task owns. A process may use what its program used at first, a share for
 /// each container of its host, and a margin. The limits do not grow with time, so a longer run finds smaller leaks.
 /// </summary>
 internal static class Leaks
@@ -18,8 +18,8 @@ internal static class Leaks
     {
         List<UsageSample> samples = [.. timeline.OfType<UsageSample>()];
         IEnumerable<string> growth =
-            from sample in samples.Skip(1)
-            from excess in FindExcess(samples[0], sample)
+            from sample in samples
+            from excess in FindExcess(samples, sample)
             select Invariant($"{sample.At:HH:mm:ss} {excess}");
         return timeline
             .OfType<LeftoversFound>()
@@ -27,14 +27,15 @@ internal static class Leaks
             .Concat(growth);
     }
 
-    public static IEnumerable<string> FindExcess(UsageSample empty, UsageSample sample)
+    /// <param name="earlier">The proxy and the DNS server are missing in the first of these: they start on demand.</param>
+    public static IEnumerable<string> FindExcess(IReadOnlyList<UsageSample> earlier, UsageSample sample)
     {
         foreach (ProcessUsage process in sample.Processes)
         {
             // Any manager may be the leader by now, so the largest process of the program is the baseline.
-            List<ProcessUsage> baseline = [.. empty.Processes.Where(other => other.Program == process.Program)];
-            int descriptors = baseline.Select(static other => other.Descriptors).DefaultIfEmpty().Max();
-            int megabytes = baseline.Select(static other => other.Megabytes).DefaultIfEmpty().Max();
+            List<ProcessUsage> baseline = earlier.Append(sample).Select(one => one.Processes.Where(other => other.Program == process.Program).ToList()).First(static found => found.Count > 0);
+            int descriptors = baseline.Max(static other => other.Descriptors);
+            int megabytes = baseline.Max(static other => other.Megabytes);
             int maxDescriptors = descriptors + SpareDescriptors + (process.Containers * DescriptorsPerContainer);
             int maxMegabytes = megabytes + SpareMegabytes + (process.Containers * MegabytesPerContainer);
 

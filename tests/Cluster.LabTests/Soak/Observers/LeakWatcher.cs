@@ -9,8 +9,6 @@ namespace Cluster.LabTests.Soak.Observers;
 /// <summary>Records what the hosts hold. It looks after each round, because a later reboot would remove a leak.</summary>
 internal sealed class LeakWatcher(Lab lab, Terminal terminal, Timeline timeline, CancellationToken ct)
 {
-    private UsageSample? _empty;
-
     /// <summary>The first call must come before anything is deployed.</summary>
     public async Task LookAsync()
     {
@@ -29,15 +27,15 @@ internal sealed class LeakWatcher(Lab lab, Terminal terminal, Timeline timeline,
             timeline.Add(new LeftoversFound(e.Message));
         }
 
-        UsageSample sample = await MeasureAsync();
-        _empty ??= sample;
+        List<UsageSample> earlier = [.. timeline.Entries.OfType<UsageSample>()];
+        UsageSample sample = null!;
 
         // Connections close and garbage is collected some time after their use. Only what stays is a leak.
         await Waiting.WhileAsync(
             async () =>
             {
                 sample = await MeasureAsync();
-                return Leaks.FindExcess(_empty, sample).Any();
+                return Leaks.FindExcess(earlier, sample).Any();
             },
             Eventually.Patience,
             ct

@@ -8,7 +8,7 @@ internal sealed class TimelineText
     private static readonly TimeSpan MinGap = TimeSpan.FromSeconds(5);
 
     private readonly Dictionary<string, DateTimeOffset> _lastWrites = [];
-    private string _status = "";
+    private StatusSample? _status;
 
     /// <returns>Null if the entry says nothing new.</returns>
     public string? LineOf(Entry entry) =>
@@ -50,11 +50,21 @@ internal sealed class TimelineText
 
     private string? DescribeChange(StatusSample sample)
     {
-        string before = _status;
-        _status = sample.Verdict + string.Concat(sample.Problems.Select(static one => (one.Summary, one.IsExpected)));
-        if (_status == before)
-            return null;
-
-        return $"status: {sample.Verdict}{string.Concat(sample.Problems.Select(static problem => $"\n{problem}"))}";
+        StatusSample? before = _status;
+        _status = sample;
+        IReadOnlyList<Problem> known = before?.Problems ?? [];
+        string[] changes =
+        [
+            .. Except(sample.Problems, known).Select(static problem => $"\n+ {problem}"),
+            .. Except(known, sample.Problems).Select(static problem => $"\n- {problem.Summary}"),
+        ];
+        bool isSame = changes.Length == 0 && sample.Verdict == before?.Verdict;
+        return isSame ? null : $"status: {sample.Verdict}{string.Concat(changes)}";
     }
+
+    /// <summary>Ignores the reasons, which may contain a duration.</summary>
+    private static IEnumerable<Problem> Except(IEnumerable<Problem> problems, IEnumerable<Problem> others) =>
+        problems.ExceptBy(others.Select(KeyOf), KeyOf);
+
+    private static (string, bool) KeyOf(Problem problem) => (problem.Summary, problem.IsExpected);
 }

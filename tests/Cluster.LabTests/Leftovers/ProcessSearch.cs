@@ -40,6 +40,6 @@ internal sealed partial class ProcessSearch
         for (MachineProcess? at = process; at is not null; at = _processes.GetValueOrDefault(at.Parent)) yield return at;
     }
 
-    [GeneratedRegex("^([^ ]*/)?(containerd( |$)|clusterd --serve-dns |wireguard-go cluster-w)")]
+    [GeneratedRegex("^([^ ]*/)?(containerd( |$)|clusterd --serve-(routes|dns) |wireguard-go cluster-w)")]
     private static partial Regex SystemProgram();
 }

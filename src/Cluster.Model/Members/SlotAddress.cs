@@ -13,6 +13,14 @@ public sealed record SlotAddress(SlotAddressKey Key, NetworkAddress Address, Sub
 /// <param name="Service">The service's name.</param>
 public readonly record struct SlotAddressKey(string Network, string Service, int Slot) : IComparable<SlotAddressKey>
 {
+    public static bool operator <(SlotAddressKey left, SlotAddressKey right) => left.CompareTo(right) < 0;
+
+    public static bool operator <=(SlotAddressKey left, SlotAddressKey right) => left.CompareTo(right) <= 0;
+
+    public static bool operator >(SlotAddressKey left, SlotAddressKey right) => left.CompareTo(right) > 0;
+
+    public static bool operator >=(SlotAddressKey left, SlotAddressKey right) => left.CompareTo(right) >= 0;
+
     public int CompareTo(SlotAddressKey other)
     {
         int order = string.CompareOrdinal(Service, other.Service);

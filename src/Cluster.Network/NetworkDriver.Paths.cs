@@ -67,6 +67,7 @@ public sealed partial class NetworkDriver
     private void Decide()
     {
         _table = _paths.Decide();
+        _resets.FollowRoles(_table);
         Proxy?.UsePaths(_paths.Paths);
     }
 }

@@ -53,7 +53,6 @@ internal sealed partial class ConnectionResets(
         bool beginsOrEnds = _table.Networks.IsEmpty != table.Networks.IsEmpty;
         _table = table;
         (HashSet<AttachedAddress> left, HashSet<AttachedAddress> reused) = _departures.Follow(table);
-        _demotions.Follow(table);
         if (beginsOrEnds)
         {
             _mayHaveMissedTables = true;
@@ -64,6 +63,13 @@ internal sealed partial class ConnectionResets(
         // The mesh is about to forget these flows, so they cannot wait for the end of the grace period.
         OnNode(() => ResetInMesh(OrphanedFlows.TakeFromMesh(OnIngress(left))));
         await ResetAsync(reused, abrupt: reused);
+        ScheduleTick();
+    }
+
+    /// <summary>Takes the table that this node applies, which also has what its own probes have found.</summary>
+    public void FollowRoles(NetworkTable decided)
+    {
+        _demotions.Follow(decided);
         ScheduleTick();
     }
 

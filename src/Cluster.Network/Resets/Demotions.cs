@@ -3,7 +3,7 @@ using Cluster.Model.Members;
 
 namespace Cluster.Network.Resets;
 
-/// <summary>Follows the managers' tables, and finds the members that their service no longer leads to. Pure.</summary>
+/// <summary>Follows the tables that a node applies, and finds the members that their service no longer leads to. Pure.</summary>
 internal sealed class Demotions
 {
     private readonly Dictionary<TaskId, TaskEndpoint> _due = [];

@@ -9,7 +9,9 @@ using Cluster.LabTests.Soak.Recording;
 
 namespace Cluster.LabTests.Soak;
 
-/// <summary>Plays rounds on an empty lab until the time is up, or a check has a finding. It judges nothing itself.</summary>
+/// <summary>
+/// Plays rounds on an empty lab until the time is up, or a check has a finding. It judges nothing itself.
+/// </summary>
 internal sealed class SoakRun
 {
     private readonly Lab _lab;

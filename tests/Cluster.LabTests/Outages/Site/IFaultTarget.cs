@@ -1,6 +1,8 @@
 namespace Cluster.LabTests.Outages.Site;
 
-/// <summary>The lab that a <see cref="FaultyLab"/> breaks. A failed command throws <see cref="InvalidOperationException"/>.</summary>
+/// <summary>
+/// The lab that a <see cref="FaultyLab"/> breaks. A failed command throws <see cref="InvalidOperationException"/>.
+/// </summary>
 internal interface IFaultTarget
 {
     string Name { get; }

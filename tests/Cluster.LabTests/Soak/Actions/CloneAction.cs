@@ -2,7 +2,9 @@ using Cluster.LabTests.Labs;
 
 namespace Cluster.LabTests.Soak.Actions;
 
-/// <summary>Clones the round's stack, and removes the clone. The audits show that it has not touched the original.</summary>
+/// <summary>
+/// Clones the round's stack, and removes the clone. The audits show that it has not touched the original.
+/// </summary>
 internal sealed class CloneAction(Stage stage, Terminal terminal)
 {
     private string Clone => $"clone{stage.Round.Number}";

@@ -5,13 +5,17 @@ using Cluster.LabTests.Soak.Recording;
 
 namespace Cluster.LabTests.Soak.Actions;
 
-/// <summary>Waits until the cluster is healthy. The operator only separates members, with the command that status names.</summary>
+/// <summary>
+/// Waits until the cluster is healthy. The operator only separates members, with the command that status names.
+/// </summary>
 internal sealed class RecoveryWait(Terminal terminal, StatusWatcher status, Timeline timeline, CancellationToken ct)
 {
     /// <summary>A crash loop stays a problem for up to 10 minutes.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(12);
 
-    /// <summary>An application works if it has acknowledged a write within this time, and after the wait began.</summary>
+    /// <summary>
+    /// An application works if it has acknowledged a write within this time, and after the wait began.
+    /// </summary>
     private static readonly TimeSpan Recently = TimeSpan.FromSeconds(15);
 
     public async Task WaitAsync(IReadOnlyList<string> stacks)

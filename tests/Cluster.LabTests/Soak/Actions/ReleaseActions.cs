@@ -5,7 +5,9 @@ using Cluster.LabTests.Soak.Recording;
 
 namespace Cluster.LabTests.Soak.Actions;
 
-/// <summary>Deploys a stack with a second file, which marks one service's tasks with the round and may break them.</summary>
+/// <summary>
+/// Deploys a stack with a second file, which marks one service's tasks with the round and may break them.
+/// </summary>
 internal sealed class ReleaseActions(Stage stage, DeployedStack stack, Lab lab, Terminal terminal, Timeline timeline)
 {
     private int _revisionBefore;

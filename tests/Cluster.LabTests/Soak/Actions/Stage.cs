@@ -6,7 +6,9 @@ using Cluster.LabTests.Soak.Recording;
 
 namespace Cluster.LabTests.Soak.Actions;
 
-/// <summary>Runs the operations of one round, with its fault at the planned moment, and records their outcomes.</summary>
+/// <summary>
+/// Runs the operations of one round, with its fault at the planned moment, and records their outcomes.
+/// </summary>
 internal sealed class Stage(Round round, Terminal terminal, FaultyLab faults, StatusWatcher status, Timeline timeline)
 {
     /// <summary>After a fault, tasks may still be restarting. Only the last attempt must succeed.</summary>
@@ -21,7 +23,9 @@ internal sealed class Stage(Round round, Terminal terminal, FaultyLab faults, St
 
     public Task WaitForNodesAsync() => status.WaitForNodesAsync();
 
-    /// <summary>Runs the action's main operation, which the round's fault overlaps. Returns whether it succeeded.</summary>
+    /// <summary>
+    /// Runs the action's main operation, which the round's fault overlaps. Returns whether it succeeded.
+    /// </summary>
     public async Task<bool> TryUnderFaultAsync(Operation operation)
     {
         if (round.Fault is null || round.Timing == FaultTiming.AfterAction)
@@ -40,7 +44,9 @@ internal sealed class Stage(Round round, Terminal terminal, FaultyLab faults, St
         return await RecordAsync(operation, await command, isDisturbed: true);
     }
 
-    /// <summary>Like <see cref="TryUnderFaultAsync"/>, and repeats the operation if the fault has made it fail.</summary>
+    /// <summary>
+    /// Like <see cref="TryUnderFaultAsync"/>, and repeats the operation if the fault has made it fail.
+    /// </summary>
     public async Task CompleteUnderFaultAsync(Operation operation)
     {
         if (!await TryUnderFaultAsync(operation) && WasFaulted)

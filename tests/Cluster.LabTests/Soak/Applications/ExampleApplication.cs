@@ -24,7 +24,9 @@ internal sealed partial class ExampleApplication(Application application, Lab la
             _ => Durability.Synchronous,
         };
 
-    /// <summary>Like <c>deploy/lab stack</c>, which locks the lab and so would deploy one example after the other.</summary>
+    /// <summary>
+    /// Like <c>deploy/lab stack</c>, which locks the lab and so would deploy one example after the other.
+    /// </summary>
     public async Task<DeployedStack> DeployAsync(Terminal terminal, CancellationToken ct)
     {
         string file = Lab.StackFile($"{application.Stack}.yml");

@@ -5,7 +5,9 @@ using Cluster.LabTests.Soak.Recording;
 
 namespace Cluster.LabTests.Soak.Applications;
 
-/// <summary>The site that <see cref="SiteFaults"/> expects. It stores nothing, so a response counts as a write.</summary>
+/// <summary>
+/// The site that <see cref="SiteFaults"/> expects. It stores nothing, so a response counts as a write.
+/// </summary>
 internal sealed class SoakSite(Lab lab, Terminal terminal, Timeline timeline)
 {
     public const string Stack = "site";

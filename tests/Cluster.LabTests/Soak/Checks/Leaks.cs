@@ -27,13 +27,16 @@ internal static class Leaks
             .Concat(growth);
     }
 
-    /// <param name="earlier">The proxy and the DNS server are missing in the first of these: they start on demand.</param>
+    /// <param name="earlier">The first lacks the proxy and the DNS server, which start on demand.</param>
     public static IEnumerable<string> FindExcess(IReadOnlyList<UsageSample> earlier, UsageSample sample)
     {
         foreach (ProcessUsage process in sample.Processes)
         {
             // Any manager may be the leader by now, so the largest process of the program is the baseline.
-            List<ProcessUsage> baseline = earlier.Append(sample).Select(one => one.Processes.Where(other => other.Program == process.Program).ToList()).First(static found => found.Count > 0);
+            List<ProcessUsage> baseline = earlier
+                .Append(sample)
+                .Select(one => one.Processes.Where(other => other.Program == process.Program).ToList())
+                .First(static found => found.Count > 0);
             int descriptors = baseline.Max(static other => other.Descriptors);
             int megabytes = baseline.Max(static other => other.Megabytes);
             int maxDescriptors = descriptors + SpareDescriptors + (process.Containers * DescriptorsPerContainer);

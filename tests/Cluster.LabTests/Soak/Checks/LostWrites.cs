@@ -5,7 +5,9 @@ using static System.FormattableString;
 
 namespace Cluster.LabTests.Soak.Checks;
 
-/// <summary>Each audit must have the writes that were acknowledged before it, as far as its <see cref="Durability"/> says.</summary>
+/// <summary>
+/// Each audit must have the writes that were acknowledged before it, as far as its <see cref="Durability"/> says.
+/// </summary>
 internal static partial class LostWrites
 {
     public static IEnumerable<string> Find(IReadOnlyList<Entry> timeline) =>

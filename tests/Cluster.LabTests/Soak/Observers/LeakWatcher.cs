@@ -6,7 +6,9 @@ using Cluster.LabTests.Soak.Recording;
 
 namespace Cluster.LabTests.Soak.Observers;
 
-/// <summary>Records what the hosts hold. It looks after each round, because a later reboot would remove a leak.</summary>
+/// <summary>
+/// Records what the hosts hold. It looks after each round, because a later reboot would remove a leak.
+/// </summary>
 internal sealed class LeakWatcher(Lab lab, Terminal terminal, Timeline timeline, CancellationToken ct)
 {
     /// <summary>The first call must come before anything is deployed.</summary>

@@ -10,13 +10,17 @@ internal abstract record Entry
 /// <summary>Only for the reader of the timeline.</summary>
 internal sealed record Note(string Text) : Entry;
 
-/// <summary>A fault or an operation begins that may stop members of a stack, or of all stacks if that is null.</summary>
+/// <summary>
+/// A fault or an operation begins that may stop members of a stack, or of all stacks if that is null.
+/// </summary>
 internal sealed record Disruption(string Cause, string? Stack) : Entry;
 
 /// <summary>An application has acknowledged a write.</summary>
 internal sealed record Write(string Stack, string Id) : Entry;
 
-/// <summary>The acknowledged writes that an application lacked on a healthy cluster, in a read that started at <c>Began</c>.</summary>
+/// <summary>
+/// The acknowledged writes that an application lacked on a healthy cluster, in a read that started at <c>Began</c>.
+/// </summary>
 internal sealed record Audit(string Stack, Durability Durability, DateTimeOffset Began, IReadOnlySet<string> Missing)
     : Entry;
 

@@ -20,6 +20,12 @@ services:
     configs:
       - {source: cluster.conf, target: /etc/rabbitmq/conf.d/20-cluster.conf}
     volumes: ["data:/var/lib/rabbitmq"]
+    # After a partition, RabbitMQ restarts inside its container, and that can hang.
+    healthcheck:
+      test: echo 'rabbit:is_booted().' | erl_call -sname rabbit -R -e | grep -q 'ok, true'
+      interval: 10s
+      retries: 9
+      start_period: 30m
     # It serves clients, and none of its queue replicas is recovering, receiving a snapshot or looking for a leader.
     # rabbitmqctl would start an Erlang VM for each check.
     x-cluster-readiness:

@@ -27,12 +27,12 @@ internal sealed record Problem(string Kind, string Stack, string Summary)
     public bool IsBackground => Kind is WritesLost or "high-cpu" or "disk-filling";
 
     public static Problem Parse(JsonNode? json) =>
-        new((string)json!["Kind"]!, (string?)json["Stack"] ?? "", (string)json["Summary"]!)
+        new((string)json![nameof(Kind)]!, (string?)json[nameof(Stack)] ?? "", (string)json[nameof(Summary)]!)
         {
-            SubjectKind = (string)json["Subject"]!["Kind"]!,
+            SubjectKind = (string)json["Subject"]![nameof(Kind)]!,
             SubjectName = (string?)json["Subject"]!["Name"] ?? "",
-            Reason = (string?)json["Reason"] ?? "",
-            NextCommand = (string?)json["NextCommand"] ?? "",
+            Reason = (string?)json[nameof(Reason)] ?? "",
+            NextCommand = (string?)json[nameof(NextCommand)] ?? "",
             IsExpected = (bool)json["Expected"]!,
         };
 

@@ -27,7 +27,8 @@ internal sealed record StatusSample(int ExitCode, string Verdict, IReadOnlyList<
         bool areNodesReady = json["Nodes"] is { } nodes && (int)nodes["Ready"]! == (int)nodes["Total"]!;
         bool areManagersReached = json["Managers"]!.AsArray().All(static one => (bool?)one!["Reachable"] == true);
         JsonNode services = json["Services"]!;
-        return new(status.ExitCode, (string)json["Status"]!, [.. json["Problems"]!.AsArray().Select(Problem.Parse)])
+        JsonArray problems = json[nameof(Problems)]!.AsArray();
+        return new(status.ExitCode, (string)json["Status"]!, [.. problems.Select(Problem.Parse)])
         {
             HasAllNodes = areNodesReady && areManagersReached,
             HasAllTasks = (int)services["Complete"]! == (int)services["Total"]!,

@@ -65,7 +65,8 @@ internal sealed partial class ExampleApplication(Application application, Lab la
     }
 
     public string DescribeErrors() =>
-        $"--- the last errors of {_client.Service}, at uptime {WriteLog.Now.TotalSeconds}\n{string.Join('\n', _client.ReadLog().Errors.TakeLast(10))}";
+        $"--- the last errors of {_client.Service}, at uptime {WriteLog.Now.TotalSeconds}\n"
+        + string.Join('\n', _client.ReadLog().Errors.TakeLast(10));
 
     public Task RemoveClientAsync(CancellationToken ct) => _client.RemoveAsync(ct);
 

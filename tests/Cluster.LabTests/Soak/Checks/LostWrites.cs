@@ -23,7 +23,9 @@ internal static partial class LostWrites
             DateTimeOffset allowedFrom = FindStartOfAllowedLoss(timeline, audit, previous);
             if (missing.FindAll(write => write.At < allowedFrom) is [Write first, ..] lost)
             {
-                string span = Invariant($"from {first.Id} at {first.At:HH:mm:ss} to {lost[^1].Id} at {lost[^1].At:HH:mm:ss}");
+                string span = Invariant(
+                    $"from {first.Id} at {first.At:HH:mm:ss} to {lost[^1].Id} at {lost[^1].At:HH:mm:ss}"
+                );
                 yield return Invariant(
                     $"{audit.At:HH:mm:ss} {audit.Stack} has lost {lost.Count} acknowledged writes, {span}"
                 );

@@ -28,6 +28,8 @@ services:
       - {source: patroni.yml, target: /etc/patroni.yml}
     volumes: ["data:/var/lib/postgresql"]
     networks: [default, etcd]
+    # Restarts a member whose Patroni hangs. If that is the synchronous replica, no other may become the primary.
+    healthcheck: {x-cluster-http: 8008/liveness, interval: 5s, retries: 3, start_period: 5m}
     x-cluster-primary: {http: 8008/primary}
     # The primary, or a replica that is streaming and less than 1 MB behind.
     x-cluster-readiness:

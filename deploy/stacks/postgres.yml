@@ -42,6 +42,7 @@ services:
     deploy: &one-per-node
       replicas: 3
       placement: {max_replicas_per_node: 1}
+      x-cluster-members: {max_unavailable: 1} # the others have the same data
 
   etcd:
     image: lab/etcd:3

@@ -29,6 +29,7 @@ services:
     deploy: &one-per-node
       replicas: 3
       placement: {max_replicas_per_node: 1}
+      x-cluster-members: {max_unavailable: 1} # the others have the same data
 
   sentinel:
     image: redis:7

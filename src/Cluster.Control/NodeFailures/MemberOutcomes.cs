@@ -30,7 +30,14 @@ internal sealed class MemberOutcomes(StoreView before)
                 continue;
             }
 
-            bool survives = all - left <= set.MaxUnavailable || 2 * left > all;
+            // Slots in names alone may as well mean shards, or replicas without a quorum, of which half are enough.
+            bool isDeclared = set.Services.Any(static service => service.Spec.DeclaresMembers());
+            if (!isDeclared && 2 * left >= all)
+            {
+                continue;
+            }
+
+            bool survives = 2 * left > all;
             if (survives)
             {
                 _surviving.UnionWith(set.Services.Select(static service => service.Id));
@@ -52,7 +59,7 @@ internal sealed class MemberOutcomes(StoreView before)
         return [.. services.Select(one => judged[one.Service.Id])];
     }
 
-    /// <summary>Call it after the other overload. The volume of one member is no outage while its set survives.</summary>
+    /// <summary>Call it after the other overload. The volume of one member is no outage while its declared set survives.</summary>
     public VolumeForecast Judge(VolumeForecast volume) =>
         volume.IsUnusable && !volume.Services.IsEmpty && volume.Services.All(_surviving.Contains)
             ? volume with

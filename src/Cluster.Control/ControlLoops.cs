@@ -70,7 +70,7 @@ public sealed class ControlLoops
             new(new SchedulerLoop(_caches), 0.95),
             new(new CsiVolumeLoop(), 0.97),
             new(new TaskReaper(_caches), 1.0),
-            new(new Members.MemberHoldLoop(), 1.0),
+            new(new Members.MemberStatusLoop(), 1.0),
             new(new SecretRevisionLoop(), 1.0),
             new(new Clones.CloneExpiryLoop(), 1.0),
             new(new StackPresenceLoop(), 1.0),

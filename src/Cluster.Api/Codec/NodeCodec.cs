@@ -115,6 +115,7 @@ public static class NodeCodec
         ClockSkewTicks = model.ClockSkew.Ticks,
         Left = model.HasLeft,
         EvictAfterTicks = model.EvictAfter.Ticks,
+        Late = model.IsLate,
         Unheard = model.IsUnheard,
     };
 
@@ -127,6 +128,7 @@ public static class NodeCodec
         ClockSkew = new TimeSpan(proto.ClockSkewTicks),
         HasLeft = proto.Left,
         EvictAfter = FieldReader.Time(proto.EvictAfterTicks, "evict_after_ticks"),
+        IsLate = proto.Late,
         IsUnheard = proto.Unheard,
     };
 

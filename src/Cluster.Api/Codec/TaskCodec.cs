@@ -43,6 +43,7 @@ public static class TaskCodec
         UnhealthyAction = (V1.UnhealthyAction)model.UnhealthyAction,
         ServesUntilReplaced = model.ServesUntilReplaced,
         Hold = model.Hold,
+        PrimaryInGroup = model.HasPrimaryInGroup,
     };
 
     public static TaskRecord ToModel(this V1.Task proto) => new()
@@ -64,6 +65,7 @@ public static class TaskCodec
         UnhealthyAction = (Model.Health.UnhealthyAction)proto.UnhealthyAction,
         ServesUntilReplaced = proto.ServesUntilReplaced,
         Hold = proto.Hold,
+        HasPrimaryInGroup = proto.PrimaryInGroup,
         HostPorts = FieldReader.List(proto.HostPorts, "host_ports", ToModel),
         Addresses = FieldReader.List(proto.Addresses, "addresses", NetworkCodec.ToModel),
         Generic = FieldReader.List(proto.Generic, "generic", PolicyCodec.ToModel),

@@ -103,6 +103,9 @@ public sealed class NodeHeartbeats(TimeSpan heartbeatPeriod)
     /// <summary>Whether the node has missed a heartbeat. Nodes that fall silent together are all late when the first one expires.</summary>
     public bool IsLate(NodeId node, ClusterTime now) => _nodes.TryGetValue(node, out Entry? entry) && now - entry.HeardAt > 1.5 * HeartbeatPeriod;
 
+    /// <summary>Whether the node has been heard since this manager began to lead.</summary>
+    public bool WasHeard(NodeId node) => !_awaited.Contains(node);
+
     private void Add(NodeRecord row, ClusterTime now)
     {
         Entry entry = new() { State = row.Status.State, HeardAt = now, AliveUntil = now };

@@ -57,7 +57,10 @@ public static class NodeStatusUpdates
     public static bool MarkDown(WorkingTransaction transaction, NodeId id, string reason, ClusterTime evictAfter = default)
     {
         if (transaction.GetNode(id) is not { } node || node.Status.State == NodeState.Down) return false;
-        NodeStatus down = node.Status with { State = NodeState.Down, Message = reason, Since = transaction.Now, EvictAfter = evictAfter };
+        NodeStatus down = node.Status with
+        {
+            State = NodeState.Down, Message = reason, Since = transaction.Now, EvictAfter = evictAfter, IsLate = false,
+        };
         transaction.Put(node with { Status = down });
         return true;
     }
@@ -82,10 +85,16 @@ public static class NodeStatusUpdates
     public static Result<NodeRecord> MarkLeft(WorkingTransaction transaction, NodeId id)
     {
         if (transaction.GetNode(id) is not { } node) return NodeAdmission.Removed(id);
-        NodeStatus left = node.Status with { State = NodeState.Down, Message = "left the cluster", HasLeft = true };
+        NodeStatus left = node.Status with { State = NodeState.Down, Message = "left the cluster", HasLeft = true, IsLate = false };
         if (node.Status != left)
             transaction.Put(ContainerAddresses.Release(transaction, node) with { Status = left with { Since = transaction.Now } });
         return transaction.GetNode(id)!;
+    }
+
+    public static void SetLate(WorkingTransaction transaction, NodeId id, bool isLate)
+    {
+        if (transaction.GetNode(id) is { Status.State: NodeState.Ready } node && node.Status.IsLate != isLate)
+            transaction.Put(node with { Status = node.Status with { IsLate = isLate } });
     }
 
     public static void SetClockSkew(WorkingTransaction transaction, NodeId id, TimeSpan skew)

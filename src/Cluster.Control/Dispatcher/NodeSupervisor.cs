@@ -47,7 +47,7 @@ public sealed class NodeSupervisor(Action<string, Action<WorkingTransaction>> su
         }
     }
 
-    /// <summary>Marks silent nodes as down, and data as missing. Must be called several times in each heartbeat period.</summary>
+    /// <summary>Marks silent nodes as late or down, and data as missing. Must be called several times in each heartbeat period.</summary>
     public void Tick(StoreView committed, ClusterTime now)
     {
         if (_liveness is null) return;
@@ -67,8 +67,26 @@ public sealed class NodeSupervisor(Action<string, Action<WorkingTransaction>> su
             submit("liveness", tx => MarkDown(tx, silent, answering));
         }
 
+        foreach (NodeId[] nodes in committed.Nodes.Where(node => IsLate(committed, node, now) != node.Status.IsLate)
+            .Select(static node => node.Id).Chunk(NodesAtOnce))
+            submit("liveness", tx => MarkLate(tx, nodes));
+
         if (_missingData.Scan(committed, now) is { Length: > 0 } claims)
             submit("volumes", tx => Control.Volumes.MissingDataMonitor.Mark(tx, claims));
+    }
+
+    /// <summary>Only nodes with members are marked, which spares an overloaded leader a write for each node.</summary>
+    private bool IsLate(StoreView view, NodeRecord node, ClusterTime now)
+    {
+        if (_liveness is null || node.Status.State != NodeState.Ready) return false;
+        bool isLate = _liveness.IsLate(node.Id, now);
+        return node.Status.IsLate ? isLate || !_liveness.WasHeard(node.Id) : isLate && new Members.NodeMembers(view, node).AreAny;
+    }
+
+    private void MarkLate(WorkingTransaction transaction, NodeId[] nodes)
+    {
+        foreach (NodeRecord node in nodes.Select(transaction.GetNode).OfType<NodeRecord>())
+            NodeStatusUpdates.SetLate(transaction, node.Id, IsLate(transaction, node, transaction.Now));
     }
 
     /// <summary>Under heavy write load this may run late, so it checks liveness again.</summary>

@@ -1,7 +1,7 @@
 namespace Cluster.Control.Members;
 
 /// <summary>One slot of a <see cref="MemberSet"/>.</summary>
-/// <param name="IsAvailable">Whether it has a ready task that nothing has begun to stop, or needs none now.</param>
+/// <param name="IsAvailable">Whether it has a ready task that nothing has begun to stop, on a node that is heard, or needs none now.</param>
 internal sealed record Member(ServiceRecord Service, SlotHealth Slot, bool IsAvailable)
 {
     public SlotKey Key => new(Service.Id, Slot.Current.Slot);

@@ -1,25 +1,31 @@
+using Cluster.Control.Orchestrator;
 using Cluster.Control.Scheduler;
 
 namespace Cluster.Control.Members;
 
 /// <summary>
-/// Orders the nodes for one member. The node of the task that an update replaces comes first, because it has pulled the
-/// image. Nodes with another member of the group come last.
+/// Orders the nodes for one member. The node that has pulled its image comes first.
+/// Nodes with another member of the group come last.
 /// </summary>
-internal sealed class MemberCandidates(NodeInfo? former, ICandidateSource others, Func<NodeId, int> countMembers)
+internal sealed class MemberCandidates(NodeInfo? prepared, ICandidateSource others, Func<NodeId, int> countMembers)
     : ICandidateSource
 {
     private readonly PriorityQueue<NodeInfo, (int Members, int Order)> _occupied = new();
-    private NodeInfo? _former = former;
+    private NodeInfo? _prepared = prepared;
     private int _order;
 
-    /// <summary>Counts the tasks of a set's services on a node.</summary>
+    /// <summary>Counts the tasks of a group's services on a node. The usual ranking spreads a single service.</summary>
     public static Func<NodeId, int> CounterOf(IReadOnlyList<ServiceRecord> services, NodeSet load) =>
-        node => services.Sum(service => load.ActiveOn(service.Id, node));
+        node => services.Count > 1 ? services.Sum(service => load.ActiveOn(service.Id, node)) : 0;
 
-    /// <summary>Returns the node of the slot's previous task if this one replaces it with another version, or none.</summary>
-    public static NodeId FindFormerNode(StoreView view, TaskRecord task)
+    /// <summary>Returns the node that has pulled the image for a drain, or where an update replaces the slot's task, or none.</summary>
+    public static NodeId FindPreparedNode(StoreView view, TaskRecord task)
     {
+        if (DrainPulls.Find(view, WorkQueue.SlotOf(task)) is { } pull && PrePull.IsDone(pull))
+        {
+            return pull.NodeId;
+        }
+
         TaskRecord? previous = view.TasksOfSlot(task.ServiceId, task.Slot)
             .Where(static other => !other.NodeId.IsNone && other.TakesSlot() && !other.IsPrePull())
             .MaxBy(static other => other.Meta.CreatedVersion);
@@ -30,9 +36,9 @@ internal sealed class MemberCandidates(NodeInfo? former, ICandidateSource others
 
     public bool TryTake(out NodeInfo node)
     {
-        if (_former is { } first)
+        if (_prepared is { } first)
         {
-            _former = null;
+            _prepared = null;
             node = first;
             return true;
         }

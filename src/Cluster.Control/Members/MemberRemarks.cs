@@ -1,5 +1,4 @@
 using Cluster.Control.Allocator;
-using Cluster.Control.Scheduler;
 
 namespace Cluster.Control.Members;
 
@@ -29,8 +28,7 @@ internal static class MemberRemarks
             yield return $"service {service.Name} has an update parallelism, so an update may stop {count} of its members at once";
         }
 
-        PlacementConstraints constraints = PlacementConstraints.Of(service.Placement);
-        int nodes = view.Nodes.Count(node => !node.Status.HasLeft && constraints.Matches(node));
+        int nodes = MemberSet.SuitableNodes(view, [service]).Count();
         if (nodes > 0 && service.Replicas > nodes)
         {
             yield return $"service {service.Name} has more members than suitable nodes, so the failure of one node stops several";

@@ -14,12 +14,14 @@ internal sealed class MemberSet
     private const int MaxNamed = 3;
 
     private readonly StoreView _view;
+    private readonly ServiceHealth[] _health;
 
     private MemberSet(StoreView view, IReadOnlyList<ServiceRecord> services)
     {
         _view = view;
         Services = services;
-        Members = [.. services.SelectMany(MembersOf)];
+        _health = [.. services.Select(view.HealthOf)];
+        Members = [.. _health.SelectMany(MembersOf)];
     }
 
     public IReadOnlyList<ServiceRecord> Services { get; }
@@ -27,6 +29,9 @@ internal sealed class MemberSet
     public IReadOnlyList<Member> Members { get; }
 
     public IEnumerable<Member> Unavailable => Members.Where(static member => !member.IsAvailable);
+
+    /// <summary>Whether members are ready, but none is the primary. A set without a ready member lacks replicas instead.</summary>
+    public bool LacksPrimary => Array.Exists(_health, static health => health.LacksPrimary);
 
     /// <summary>The highest setting in a group counts, so that one command can raise it.</summary>
     public int MaxUnavailable => Math.Max(ExplicitLimit, MemberPolicy.DefaultMaxUnavailable);
@@ -71,10 +76,16 @@ internal sealed class MemberSet
         {
             { Before: TaskRecord before, After: TaskRecord after } => before.CanServe != after.CanServe
                 || before.DesiredState != after.DesiredState
-                || before.Status.State != after.Status.State,
-            { Before: NodeRecord before, After: NodeRecord after } => !NodeFacts.AreSame(before, after),
+                || before.Status.State != after.Status.State
+                || before.Status.IsPrimary != after.Status.IsPrimary,
+            { Before: NodeRecord before, After: NodeRecord after } => !NodeFacts.AreSame(before, after)
+                || before.Status.IsLate != after.Status.IsLate,
+            { Before: VolumeRecord before, After: VolumeRecord after } => ProgressOf(before) != ProgressOf(after),
             _ => change.Table is Table.Tasks or Table.Nodes or Table.Services or Table.Volumes,
         };
+
+    public bool HasPrimaryBeside(ServiceId service) =>
+        Array.Exists(_health, health => health.HasPrimary && health.Service.Id != service);
 
     /// <summary>An explicit parallelism wins over the default limit, but not over an explicit one.</summary>
     public int LimitOf(UpdatePolicy policy)
@@ -113,14 +124,13 @@ internal sealed class MemberSet
     /// <summary>Whether no other node could ever run a member. Stopping that node then means stopping them all.</summary>
     public bool HasOnly(NodeId node) => SuitableNodes().All(other => other.Id == node);
 
+    public IEnumerable<NodeRecord> SuitableNodes() => SuitableNodes(_view, Services.Select(static one => one.Spec));
+
     /// <summary>The nodes that meet the constraints of one of the services, also those that are down or drained.</summary>
-    public IEnumerable<NodeRecord> SuitableNodes()
+    public static IEnumerable<NodeRecord> SuitableNodes(StoreView view, IEnumerable<ServiceSpec> services)
     {
-        PlacementConstraints[] constraints =
-        [
-            .. Services.Select(static one => PlacementConstraints.Of(one.Spec.Placement)),
-        ];
-        return _view.Nodes.Where(node => !node.Status.HasLeft && Array.Exists(constraints, one => one.Matches(node)));
+        PlacementConstraints[] constraints = [.. services.Select(static one => PlacementConstraints.Of(one.Placement))];
+        return view.Nodes.Where(node => !node.Status.HasLeft && Array.Exists(constraints, one => one.Matches(node)));
     }
 
     /// <summary>States the limit, and the command that raises it to <paramref name="needed"/>.</summary>
@@ -137,8 +147,11 @@ internal sealed class MemberSet
         return members.Count > MaxNamed ? $"{names} and others" : names;
     }
 
-    private IEnumerable<Member> MembersOf(ServiceRecord service) =>
-        _view.HealthOf(service).Slots.Select(slot => new Member(service, slot, IsAvailable(slot)));
+    private static (NodeId, VolumePhase, bool, bool, bool) ProgressOf(VolumeRecord volume) =>
+        (volume.NodeId, volume.Phase, volume.IsDone, volume.NeedsRestart, volume.WasRestarted);
+
+    private IEnumerable<Member> MembersOf(ServiceHealth health) =>
+        health.Slots.Select(slot => new Member(health.Service, slot, IsAvailable(slot)));
 
     private bool IsAvailable(SlotHealth slot)
     {
@@ -148,7 +161,8 @@ internal sealed class MemberSet
         }
 
         // A move decides to stop the task one step before it does so.
-        return !VolumeGroup.RecordsOf(_view, task).Any(static volume => volume.Phase == VolumePhase.Stopping);
+        return _view.GetNode(task.NodeId) is { Status.IsLate: false }
+            && !VolumeGroup.RecordsOf(_view, task).Any(static volume => volume.Phase == VolumePhase.Stopping);
     }
 }
 

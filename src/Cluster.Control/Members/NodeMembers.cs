@@ -5,6 +5,9 @@ namespace Cluster.Control.Members;
 /// <summary>Answers what the maintenance of one node means for the members that run on it.</summary>
 public sealed class NodeMembers(StoreView view, NodeRecord node)
 {
+    /// <summary>Whether the node runs a member on which others may count.</summary>
+    public bool AreAny => Sets.Any(static set => set.Members.Count > 1);
+
     private IEnumerable<MemberSet> Sets =>
         MemberSet.Of(
             view,

@@ -19,9 +19,13 @@ internal sealed class DrainLoop : IControlLoop
     /// <summary>The slots that wait for the limit on unavailable members.</summary>
     private readonly SortedSet<SlotKey> _held = [];
 
+    /// <summary>The slots that have a task which pulls an image (<see cref="DrainPulls"/>).</summary>
+    private readonly SortedSet<SlotKey> _pulling = [];
+
     public void OnEvent(Change change, WorkQueue queue)
     {
         if (_held.Count > 0 && MemberSet.MayChange(change)) queue.Slots.UnionWith(_held);
+        if (_pulling.Count > 0 && MemberSet.MayChange(change)) queue.Slots.UnionWith(_pulling);
         switch (change)
         {
             case { After: NodeRecord after } when change.Before is not NodeRecord before || !NodeFacts.AreSame(before, after):
@@ -32,7 +36,7 @@ internal sealed class DrainLoop : IControlLoop
                 queue.Nodes.Add((change.Before as VolumeRecord ?? volume).NodeId);
                 queue.Slots.UnionWith(_waiting.Keys);
                 break;
-            case { Row: TaskRecord task } when _waiting.ContainsKey(WorkQueue.SlotOf(task)):
+            case { Row: TaskRecord task } when task.IsPrePull() || _waiting.ContainsKey(WorkQueue.SlotOf(task)):
                 queue.Slots.Add(WorkQueue.SlotOf(task));
                 break;
             case { Row: ServiceRecord service } when _waiting.Count > 0: // its order may be another one now
@@ -46,6 +50,7 @@ internal sealed class DrainLoop : IControlLoop
     {
         _waiting.Clear();
         _held.Clear();
+        _pulling.Clear();
     }
 
     public ReconcileResult Reconcile(WorkingTransaction transaction, WorkQueue queue, ReconcileContext context)
@@ -70,7 +75,7 @@ internal sealed class DrainLoop : IControlLoop
         foreach ((SlotKey slot, (_, ClusterTime due)) in _waiting)
             if (due <= context.Now) queue.Slots.Add(slot);
 
-        while (queue.Slots.Count > 0 && context.MayStart(TaskReplacement.Rows))
+        while (queue.Slots.Count > 0 && context.MayStart(TaskReplacement.Rows + 1))
         {
             SlotKey slot = queue.Slots.Min;
             _held.Remove(slot);
@@ -78,6 +83,8 @@ internal sealed class DrainLoop : IControlLoop
                 _waiting[slot] = (_waiting.TryGetValue(slot, out (ClusterTime Since, ClusterTime) known) ? known.Since : context.Now, due);
             else
                 _waiting.Remove(slot);
+            if (DrainPulls.Review(slot, context)) _pulling.Add(slot);
+            else _pulling.Remove(slot);
 
             // Dequeue afterwards, so that the loop's own writes do not enqueue the slot again.
             queue.Slots.Remove(slot);
@@ -158,7 +165,7 @@ internal sealed class DrainLoop : IControlLoop
     {
         UpdatePolicy policy = UpdateFailureRules.PolicyOf(service);
         if (TaskHandover.IsReady(view, next, policy, context.Now, out ClusterTime? ready)) return null;
-        TimeSpan timeout = !TaskReplacement.HasNoPlace(next) ? TimeoutFor(service, context)
+        TimeSpan timeout = !TaskReplacement.HasNoPlace(next) || DrainPulls.IsAwaited(view, slot) ? TimeoutFor(service, context)
             : policy.Order == UpdateOrder.StartFirst ? context.Options.DrainTimeout
             : TimeSpan.Zero;
         ClusterTime end = EndOf(slot, timeout, context);

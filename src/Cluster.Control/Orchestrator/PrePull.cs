@@ -20,8 +20,8 @@ internal static class PrePull
 
     /// <param name="view">Contains the new task's template.</param>
     /// <param name="next">The new task, which fits on no node.</param>
-    /// <param name="old">The task that occupies its place.</param>
-    public static void Begin(StoreView view, TaskRecord next, TaskRecord old, ReconcileContext context)
+    /// <param name="node">Where it is to run when the old task has stopped.</param>
+    public static void Begin(StoreView view, TaskRecord next, NodeId node, ReconcileContext context)
     {
         TaskTemplate template = TemplateFor(view.GetTemplate(next.Template)!);
         if (view.GetTemplate(template.Id) is null) context.Put(template);
@@ -32,7 +32,7 @@ internal static class PrePull
             Slot = next.Slot,
             SlotNode = next.SlotNode,
             Template = template.Id,
-            NodeId = old.NodeId,
+            NodeId = node,
             DesiredState = TaskState.Complete,
             Status = new TaskStatus { State = TaskState.Assigned, Since = context.Now, Message = $"pulls the image for {next.Id}" },
         });

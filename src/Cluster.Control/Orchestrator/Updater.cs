@@ -103,7 +103,7 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
     /// </summary>
     private static bool IsNews(TaskRecord? before, TaskRecord? after) =>
         before is null || after is null || before.DesiredState != after.DesiredState || before.IsReady != after.IsReady
-        || before.Status.IsPrimary != after.Status.IsPrimary
+        || before.Status.IsPrimary != after.Status.IsPrimary || before.HasPrimaryInGroup != after.HasPrimaryInGroup
         || (before.Status.State != after.Status.State && after.Status.State >= TaskState.Ready)
         || (before.Status.State <= TaskState.Pending && before.Status.Error != after.Status.Error);
 
@@ -193,7 +193,7 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
     private ClusterTime? FindPrimaryDeadline(StoreView view, ServiceRecord service, ReconcileContext context)
     {
         if (service.Spec.Container.PrimaryCheck is null || view.HealthOf(service) is not { LacksPrimary: true } health) return null;
-        ClusterTime since = ClusterTime.Later(service.Update!.StartedAt, health.ReadyTasks.Max(static task => task.Status.Since));
+        ClusterTime since = health.AwaitsPrimarySince(service.Update!.StartedAt);
         return ClusterTime.Later(since + (UpdateFailureRules.PolicyOf(service).ProgressDeadline ?? context.Options.UpdateTimeout), _isHeardBy);
     }
 
@@ -246,7 +246,7 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
                 isReplaced = !TaskHandover.IsAllowed(transaction) || !Runs(old) || slot.PrePull is { } ready && PrePull.IsDone(ready);
                 if (!isReplaced && slot.PrePull is null)
                 {
-                    PrePull.Begin(transaction, task, old, context);
+                    PrePull.Begin(transaction, task, old.NodeId, context);
                     continue;
                 }
             }

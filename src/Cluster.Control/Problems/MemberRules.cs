@@ -20,7 +20,7 @@ internal static class MemberRules
         IEnumerable<ServiceRecord> services = situation.Services.Select(static facts => facts.Service);
         foreach (MemberSet set in MemberSet.Of(situation.View, services.Where(MayHaveProblem)))
         {
-            yield return FindMissingPrimary(situation, set);
+            yield return FindMissingPrimary(set);
             yield return FindHold(set);
             yield return FindSharedNode(situation, set);
         }
@@ -30,20 +30,14 @@ internal static class MemberRules
     private static bool MayHaveProblem(ServiceRecord service) =>
         !service.IsHeld && (service.Spec.Replicas > 1 || service.Spec.DeclaresMembers());
 
-    private static Symptom? FindMissingPrimary(Situation situation, MemberSet set)
+    private static Symptom? FindMissingPrimary(MemberSet set)
     {
-        if (set.Services.FirstOrDefault(static one => one.Spec.Container.PrimaryCheck is not null) is not { } service)
+        if (!set.LacksPrimary)
         {
             return null;
         }
 
-        // A set without any ready task lacks replicas instead.
-        TaskRecord[] ready = [.. set.Members.Select(static member => member.Slot.Running).OfType<TaskRecord>()];
-        if (ready.Length == 0 || Array.Exists(ready, task => task.Status.IsPrimary || ServesWithoutCheck(task)))
-        {
-            return null;
-        }
-
+        ServiceRecord service = set.Services.First(static one => one.Spec.Container.PrimaryCheck is not null);
         string name = service.Spec.Name;
         string subject = service.Spec.Members.Group is { Length: > 0 } group
             ? $"member group {group}"
@@ -59,9 +53,6 @@ internal static class MemberRules
         {
             Grace = PrimaryGrace,
         };
-
-        bool ServesWithoutCheck(TaskRecord task) =>
-            task.ServiceId == service.Id && situation.View.GetTemplate(task.Template)?.Container.PrimaryCheck is null;
     }
 
     private static Symptom? FindHold(MemberSet set)

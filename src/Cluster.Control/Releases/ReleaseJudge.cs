@@ -176,8 +176,7 @@ public static class ReleaseJudge
 
             if (rollout.Health.LacksPrimary)
             {
-                ClusterTime started = rollout.Health.ReadyTasks.Max(static task => task.Status.Since);
-                ClusterTime deadline = ClusterTime.Later(since, started) + timeout;
+                ClusterTime deadline = rollout.Health.AwaitsPrimarySince(since) + timeout;
                 if (now >= deadline)
                 {
                     return Failure(rollout, $"after {GoDuration.Format(timeout)} {ServiceHealth.NoPrimary}");

@@ -134,8 +134,8 @@ public static class RebalancePlan
         ICandidateSource nodes =
             new SpreadByPreference(load, branches, ranking, filters.FindNear(), node => filters.Check(view, node, 0) == FilterResult.Fits);
         IReadOnlyList<ServiceRecord> memberSet = MemberSet.ServicesOf(view, service);
-        Func<NodeId, int> members = MemberCandidates.CounterOf(memberSet.Count > 1 ? memberSet : [], load);
-        nodes = new MemberCandidates(former: null, nodes, members);
+        Func<NodeId, int> members = MemberCandidates.CounterOf(memberSet, load);
+        nodes = new MemberCandidates(prepared: null, nodes, members);
         NodeInfo? best = null;
         while (best is null && nodes.TryTake(out NodeInfo node))
             if (node == home || (filters.Check(view, node, ranking.ActiveOn(node.Id)) == FilterResult.Fits

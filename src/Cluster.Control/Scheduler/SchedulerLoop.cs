@@ -277,9 +277,9 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
             : homes ?? _rankings.Find(service, ranking) ?? Spread();
         if (memberSet.Count > 0 && filters.OnlyNode.IsNone && homes is null && group.Key.Slot > 0 && group.Queue.Count == 1)
         {
-            NodeId former = MemberCandidates.FindFormerNode(transaction, transaction.GetTask(group.Queue.Min.Id)!);
-            Func<NodeId, int> members = MemberCandidates.CounterOf(memberSet.Count > 1 ? memberSet : [], caches.Load);
-            source = new MemberCandidates(caches.Load.Find(former) is { IsAvailable: true } known ? known : null, source, members);
+            NodeId prepared = MemberCandidates.FindPreparedNode(transaction, transaction.GetTask(group.Queue.Min.Id)!);
+            Func<NodeId, int> members = MemberCandidates.CounterOf(memberSet, caches.Load);
+            source = new MemberCandidates(caches.Load.Find(prepared) is { IsAvailable: true } known ? known : null, source, members);
         }
 
         group.SlotWait = null;
@@ -303,6 +303,7 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
                 group.SlotWait = SlotAddresses.FindWait(transaction, service, task, template);
                 if (group.SlotWait is not null)
                 {
+                    if (group.SlotWait == SlotWait.ForPredecessor) DrainPulls.Begin(service, task, node.Id, context);
                     _waitingInSlot.Add(service.Id);
                     Join(group);
                     return SkipRanking();

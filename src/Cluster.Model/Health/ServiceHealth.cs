@@ -50,7 +50,10 @@ public sealed record ServiceHealth
     /// <summary>Whether the service is past its first start, so that somebody may miss its tasks.</summary>
     public bool HasStarted { get; private init; }
 
-    /// <summary>Whether tasks are ready, but none gets the service's traffic. In a group, another service may have the primary.</summary>
+    /// <summary>Whether the service has a primary check, and one of its own tasks gets its traffic.</summary>
+    public bool HasPrimary { get; private init; }
+
+    /// <summary>Whether tasks are ready, but neither the service nor its member group has a primary.</summary>
     public bool LacksPrimary { get; private init; }
 
     public bool IsUp => State is HealthState.Ready or HealthState.Finished;
@@ -76,8 +79,9 @@ public sealed record ServiceHealth
             FailuresInRow = faulty.Select(static slot => slot.Newest.EndedBefore).DefaultIfEmpty().Max(),
             Faults = Rank(faulty.CountBy(static slot => slot.Fault!)),
             HasStarted = slots.Any(slot => IsPastFirstStart(service, slot)),
+            HasPrimary = service.Spec.Container.PrimaryCheck is not null && slots.Any(slot => IsPrimary(service, slot)),
         };
-        if (IsWithoutPrimary(service, slots))
+        if (health.IsWithoutPrimary())
         {
             CountedFault fault = new(new(FaultCause.Program, NoPrimary), health.Running);
             health = health with { LacksPrimary = true, Faults = [fault, .. health.Faults.Take(MaxFaults - 1)] };
@@ -97,18 +101,15 @@ public sealed record ServiceHealth
         return Faults is [var first, ..] && !IsUp ? $"{state}: {first.Fault.Describe()}" : state;
     }
 
-    private static bool IsWithoutPrimary(ServiceRecord service, SlotHealth[] slots)
-    {
-        if (service.Spec is not { Container.PrimaryCheck: not null, Members.Group: "" })
-        {
-            return false;
-        }
+    /// <summary>Returns when the wait for a primary begins: at a change, or when the last task has become ready after it.</summary>
+    public ClusterTime AwaitsPrimarySince(ClusterTime change) =>
+        ClusterTime.Later(change, ReadyTasks.Max(static task => task.Status.Since));
 
+    private static bool IsPrimary(ServiceRecord service, SlotHealth slot)
+    {
         // Tasks from before the check was added take all connections.
         bool isCheckNew = service.PreviousSpec is { Container.PrimaryCheck: null };
-        TaskRecord[] ready = [.. slots.Select(static slot => slot.Running).OfType<TaskRecord>()];
-        return ready.Length > 0
-            && !Array.Exists(ready, task => task.Status.IsPrimary || (isCheckNew && task.Template != service.Template));
+        return slot.Running is { } task && (task.Status.IsPrimary || (isCheckNew && task.Template != service.Template));
     }
 
     private static SlotHealth[] SlotsOf(ServiceRecord service, IEnumerable<TaskRecord> tasks, ClusterNodes nodes)
@@ -152,6 +153,12 @@ public sealed record ServiceHealth
             .ToValueList();
 
     private bool HasOwnFault => !Faults.IsEmpty && Faults[0].Fault.Cause != FaultCause.Dependency;
+
+    private bool IsWithoutPrimary() =>
+        Service.Spec.Container.PrimaryCheck is not null
+        && Running > 0
+        && !HasPrimary
+        && !ReadyTasks.Any(static task => task.HasPrimaryInGroup);
 
     private HealthState Judge()
     {

@@ -188,6 +188,11 @@ public sealed record NodeStatus
     public ClusterTime EvictAfter { get; init; }
 
     /// <summary>
+    /// Whether the node runs members and has missed a heartbeat, but is not down yet. Stored since <see cref="FeatureLevels.Fourth"/>.
+    /// </summary>
+    public bool IsLate { get; init; }
+
+    /// <summary>
     /// Whether the cluster was recovered from an older state, and the node has not reported its volumes since. Stored
     /// from <see cref="FeatureLevels.Third"/> on.
     /// </summary>

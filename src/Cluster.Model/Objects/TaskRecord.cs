@@ -103,6 +103,13 @@ public sealed record TaskRecord
         init => _rare = value == _rare.Hold ? _rare : _rare with { Hold = value };
     }
 
+    /// <summary>Whether another service of its member group has the primary. Stored since <see cref="FeatureLevels.Fourth"/>.</summary>
+    public bool HasPrimaryInGroup
+    {
+        get => _rare.HasPrimaryInGroup;
+        init => _rare = value == _rare.HasPrimaryInGroup ? _rare : _rare with { HasPrimaryInGroup = value };
+    }
+
     /// <summary>Whether the task is meant to run, runs, and fails none of its checks.</summary>
     public bool IsReady => DesiredState == TaskState.Running && Status.IsReady;
 
@@ -148,7 +155,7 @@ public sealed record TaskRecord
     private sealed record RareFields(
         NodeId SlotNode = default, ClusterTime StartAfter = default, int EndedBefore = 0, ClusterTime FirstEndedAt = default,
         ValueList<HostPort> HostPorts = default, ValueList<GenericResource> Generic = default,
-        ValueList<Model.Volumes.ExpectedVolume> Volumes = default, string Hold = "")
+        ValueList<Model.Volumes.ExpectedVolume> Volumes = default, string Hold = "", bool HasPrimaryInGroup = false)
     {
         public static readonly RareFields None = new();
     }

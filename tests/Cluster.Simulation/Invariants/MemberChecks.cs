@@ -154,7 +154,9 @@ internal sealed class MemberChecks(SimulationWorld world)
         SlotKey[] stopped = Array.FindAll(unavailable, slot =>
             slot.ServiceId == service.Id && IsStoppedOnPurpose(before, state, slot)
         );
-        int others = unavailable.Count(slot => !IsAvailable(before, slot) && !IsDone(before, slot));
+        int others =
+            unavailable.Count(slot => !IsAvailable(before, slot) && !IsDone(before, slot))
+            + slots.Except(unavailable).Count(slot => IsLate(before, slot) && IsLate(state, slot));
         if (stopped.Length == 0)
         {
             return;
@@ -199,6 +201,13 @@ internal sealed class MemberChecks(SimulationWorld world)
     private static bool IsAvailable(StoreSnapshot state, SlotKey slot) =>
         state.TasksOfSlot(slot.ServiceId, slot.Slot).Any(task => Serves(state, task))
         && !VolumesOf(state, slot).Any(static volume => volume.Phase == VolumePhase.Stopping);
+
+    private static bool IsLate(StoreSnapshot state, SlotKey slot) =>
+        IsAvailable(state, slot)
+        && state
+            .TasksOfSlot(slot.ServiceId, slot.Slot)
+            .Where(task => Serves(state, task))
+            .All(task => state.GetNode(task.NodeId)!.Status.IsLate);
 
     /// <summary>A program that has succeeded is not missed.</summary>
     private static bool IsDone(StoreSnapshot state, SlotKey slot) =>

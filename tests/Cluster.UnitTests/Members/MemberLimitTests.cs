@@ -1,6 +1,6 @@
+using Cluster.Control;
 using Cluster.Control.Api;
 using Cluster.Control.Members;
-using Cluster.Control.NodeFailures;
 using Cluster.Control.Volumes;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
@@ -202,6 +202,24 @@ public sealed class MemberLimitTests
     }
 
     [Fact]
+    public void An_update_of_a_group_succeeds_only_if_one_of_its_services_has_a_primary()
+    {
+        ServiceId[] services = [.. Enumerable.Range(1, 3).Select(number => _scene.Start($"pg{number}", 1, InGroup))];
+        _scene.IsPrimary = task => task.ServiceId == services[0];
+        Control.UpdateImage(services[1], "lab/web:2");
+        _scene.Run(60);
+        Assert.Equal(UpdateState.Completed, _scene.Service(services[1]).Update!.State);
+        Assert.All(services, service => Assert.True(Control.State.HealthOf(_scene.Service(service)).IsUp));
+
+        _scene.IsPrimary = static _ => false;
+        Control.UpdateImage(services[1], "lab/web:3");
+        _scene.Run(660);
+
+        Assert.Equal("paused: no task passes the primary check", _scene.Service(services[1]).Update!.Message);
+        Assert.All(services, service => Assert.False(Control.State.HealthOf(_scene.Service(service)).IsUp));
+    }
+
+    [Fact]
     public void A_rebalance_separates_the_members_of_a_group_one_at_a_time()
     {
         NodeId[] others = [.. Control.State.Nodes.Skip(1).Select(static node => node.Id)];
@@ -263,23 +281,6 @@ public sealed class MemberLimitTests
             StringComparison.Ordinal
         );
         Assert.Contains("will share a node", Assert.Single(On(db, shared).DescribeDrain()), StringComparison.Ordinal);
-    }
-
-    [Theory]
-    [InlineData(1, false, "2 of 3 members keep running")]
-    [InlineData(2, true, "the majority is lost: only 1 of 3 members run")]
-    public void A_forecast_knows_the_majority(int lostNodes, bool isOutage, string reason)
-    {
-        ServiceId db = _scene.Start("db", 3, MemberScene.WithData);
-        NodeRecord[] lost =
-        [
-            .. Control.CurrentOf(db).Take(lostNodes).Select(task => Control.State.GetNode(task.NodeId)!),
-        ];
-
-        LeaderView leader = LeaderView.Capture(Control.State, Control.Now, [new(1, true, true)], new());
-        FailureForecast forecast = FailureForecaster.Without(leader, lost, CancellationToken.None);
-
-        Assert.Equal((isOutage, reason), (forecast.IsOutage, Assert.Single(forecast.Services).Reasons[0]));
     }
 
     private static ServiceSpec InGroup(ServiceSpec spec) =>

@@ -48,6 +48,9 @@ internal sealed class MemberScene
 
     public Predicate<TaskRecord> IsPrimary { get; set; } = static _ => false;
 
+    /// <summary>Selects the tasks whose image has not arrived yet.</summary>
+    public Predicate<TaskRecord> IsPulling { get; set; } = static _ => false;
+
     /// <summary>The fewest ready tasks of all services at any moment since it was reset.</summary>
     public int FewestReady { get; set; } = int.MaxValue;
 
@@ -148,6 +151,11 @@ internal sealed class MemberScene
         if (goal == TaskState.Shutdown && task.Status.State == TaskState.Running)
         {
             Stopped.Add($"{Service(task.ServiceId).Spec.Name}.{task.Slot}");
+        }
+
+        if (goal <= TaskState.Running && task.Status.State <= TaskState.Preparing && IsPulling(task))
+        {
+            return new() { State = TaskState.Preparing };
         }
 
         if (goal != TaskState.Running)

@@ -5,10 +5,11 @@ using Cluster.Control.Volumes;
 namespace Cluster.Control.Members;
 
 /// <summary>
-/// Writes into a member's task why an operation does not stop it yet (<see cref="TaskRecord.Hold"/>). Commands that wait,
-/// <c>explain</c> and the problems all show that text.
+/// Writes into a member's task what only its whole set can tell: why an operation does not stop it yet
+/// (<see cref="TaskRecord.Hold"/>), and whether another service has the primary (<see cref="TaskRecord.HasPrimaryInGroup"/>).
+/// Clients then need only the tasks of one service to judge it.
 /// </summary>
-internal sealed class MemberHoldLoop : IControlLoop
+internal sealed class MemberStatusLoop : IControlLoop
 {
     /// <summary>The services that have members.</summary>
     private readonly SortedSet<ServiceId> _services = [];
@@ -17,7 +18,8 @@ internal sealed class MemberHoldLoop : IControlLoop
     {
         if (change.Row is TaskRecord task)
         {
-            if (task.Hold.Length > 0 || (_services.Contains(task.ServiceId) && MemberSet.MayChange(change)))
+            bool isMarked = task.Hold.Length > 0 || task.HasPrimaryInGroup;
+            if (isMarked || (_services.Contains(task.ServiceId) && MemberSet.MayChange(change)))
             {
                 queue.Services.Add(task.ServiceId);
             }
@@ -77,14 +79,21 @@ internal sealed class MemberHoldLoop : IControlLoop
         Dictionary<TaskId, string> holds = set is null ? [] : FindHolds(view, set);
         TaskRecord[] tasks = [.. (set?.Services ?? [service]).SelectMany(one => view.TasksOfService(one.Id))];
         context.Examined(tasks.Length);
-        foreach (TaskRecord task in tasks.Where(task => task.Hold != holds.GetValueOrDefault(task.Id, "")))
+        foreach (TaskRecord task in tasks)
         {
+            string hold = holds.GetValueOrDefault(task.Id, "");
+            bool hasPrimaryInGroup = task.IsGoing() && set?.HasPrimaryBeside(task.ServiceId) == true;
+            if (task.Hold == hold && task.HasPrimaryInGroup == hasPrimaryInGroup)
+            {
+                continue;
+            }
+
             if (!context.HasRoom(1))
             {
                 return false;
             }
 
-            context.Put(task, task with { Hold = holds.GetValueOrDefault(task.Id, "") });
+            context.Put(task, task with { Hold = hold, HasPrimaryInGroup = hasPrimaryInGroup });
         }
 
         return true;

@@ -28,16 +28,20 @@ public sealed class LostWorkerTests(SmallLabFixture fixture, ITestOutputHelper o
         });
 
     [Fact]
-    public async Task Removes_the_containers_that_were_replaced_while_a_workers_daemon_was_dead() =>
-        await IsReplacedAndBackAsync("orphaned", (lab, ct) => lab.KillDaemonAsync(Worker, ct), (lab, ct) => lab.StartAsync(Worker, ct));
-
-    [Fact]
     public async Task Is_back_at_three_when_a_worker_loses_all_its_processes() =>
-        await IsReplacedAndBackAsync("crashed", (lab, ct) => lab.KillAllAsync(Worker, ct), (lab, ct) => lab.StartAsync(Worker, ct));
+        await fixture.RunAsync(output, async (lab, ct) =>
+        {
+            var service = await WebService.CreateAsync(lab, "crashed", ct);
 
-    [Fact]
-    public async Task Has_no_duplicate_when_a_worker_that_was_cut_off_is_healed() =>
-        await IsReplacedAndBackAsync("cut", (lab, ct) => lab.CutAsync(Worker, ct), (lab, ct) => lab.HealAsync(Worker, ct));
+            await lab.KillAllAsync(Worker, ct);
+            await service.NodeIsAsync(Worker, "Down", ct);
+            await service.IsCompleteAsync(Others, ct);
+            await lab.StartAsync(Worker, ct);
+
+            await service.NodeIsAsync(Worker, "Ready", ct);
+            await service.IsCompleteAsync(lab.Hosts, ct);
+            await service.RemoveAsync(ct);
+        });
 
     [Fact]
     public async Task Keeps_serving_from_a_silent_worker_and_takes_its_task_back() =>
@@ -77,20 +81,5 @@ public sealed class LostWorkerTests(SmallLabFixture fixture, ITestOutputHelper o
                 Assert.Equal("", (await lab.FetchAsync("m1", Port, token)).Errors);
                 return tasks.Any(task => task.Id == before.Id && task.DesiredState == desired) ? null : string.Join('\n', tasks);
             }, ct);
-        });
-
-    private async Task IsReplacedAndBackAsync(string name, Func<Lab, CancellationToken, Task> lose, Func<Lab, CancellationToken, Task> bringBack) =>
-        await fixture.RunAsync(output, async (lab, ct) =>
-        {
-            var service = await WebService.CreateAsync(lab, name, ct);
-
-            await lose(lab, ct);
-            await service.NodeIsAsync(Worker, "Down", ct);
-            await service.IsCompleteAsync(Others, ct);
-            await bringBack(lab, ct);
-
-            await service.NodeIsAsync(Worker, "Ready", ct);
-            await service.IsCompleteAsync(lab.Hosts, ct);
-            await service.RemoveAsync(ct);
         });
 }

@@ -37,6 +37,8 @@ internal sealed partial class ContainerdRuntime(
 
     private const int TerminateSignal = 15;
 
+    private static readonly TimeSpan HandlerPollInterval = TimeSpan.FromMilliseconds(100);
+
     private static readonly TimeSpan RetryPeriod = TimeSpan.FromMilliseconds(250), LastWordsTimeout = TimeSpan.FromSeconds(2);
 
     private readonly UsageReader _usage = new(cgroups, timeProvider, !host.MissingControllers.Contains(Model.Doctor.CgroupControllers.Memory));
@@ -183,9 +185,7 @@ internal sealed partial class ContainerdRuntime(
         try
         {
             // A container that has not started has no process to handle a stop signal.
-            bool isAsked = process.Status != Status.Created;
-            if (isAsked) await ContainerTimeout.EndAsync(async token => isAsked = await AskToEndAsync(id, options, token), timeProvider, ct);
-            if (isAsked && await Task.WhenAny(ended, Task.Delay(options.Grace, timeProvider, leaving.Token)) == ended)
+            if (process.Status != Status.Created && await AskToEndAsync(id, process.Pid, options, ended, leaving.Token))
             {
                 await ended; // a wait that failed, as when containerd restarts, does not say that the container has ended
                 return true;
@@ -334,12 +334,40 @@ internal sealed partial class ContainerdRuntime(
         mountMaker.Finish(taskId);
     }
 
-    private async Task<bool> AskToEndAsync(string id, StopOptions options, CancellationToken ct)
+    /// <summary>
+    /// Sends the stop signal, and returns whether the container has ended within its grace period. A program that could not
+    /// take the signal yet gets it again as soon as it has a handler (<see cref="SignalMasks"/>).
+    /// </summary>
+    private async Task<bool> AskToEndAsync(string id, uint pid, StopOptions options, Task ended, CancellationToken ct)
+    {
+        uint signal = 0;
+        await ContainerTimeout.EndAsync(async token => signal = await StopSignalAsync(id, options, token), timeProvider, ct);
+        bool mayMiss = SignalMasks.Read(pid)?.MayMiss(signal) == true;
+        if (!await SendAsync()) return false;
+        Task<Task> first = Task.WhenAny(ended, Task.Delay(options.Grace, timeProvider, ct));
+        while (mayMiss && await Task.WhenAny(first, Task.Delay(HandlerPollInterval, timeProvider, ct)) != first)
+        {
+            ct.ThrowIfCancellationRequested();
+            mayMiss = SignalMasks.Read(pid)?.Catches(signal) != true;
+            if (!mayMiss) await SendAsync();
+        }
+
+        return await first == ended;
+
+        async Task<bool> SendAsync()
+        {
+            bool isSent = false;
+            await ContainerTimeout.EndAsync(async token => isSent = await tasks.KillAsync(id, signal, all: false, token), timeProvider, ct);
+            return isSent;
+        }
+    }
+
+    private async Task<uint> StopSignalAsync(string id, StopOptions options, CancellationToken ct)
     {
         string? signal = options.Signal;
         if (string.IsNullOrEmpty(signal) && await ContainerAsync(id, ct) is { } container)
             signal = container.Labels.GetValueOrDefault(ContainerLabels.StopSignal);
-        return await tasks.KillAsync(id, SignalOrTerminate(signal), all: false, ct);
+        return SignalOrTerminate(signal);
     }
 
     /// <summary>An image can name an invalid signal, and its container must still be stoppable.</summary>

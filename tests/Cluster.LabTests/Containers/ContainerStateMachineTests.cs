@@ -76,6 +76,25 @@ public sealed class ContainerStateMachineTests(EngineFixture fixture)
     }
 
     [Fact]
+    public async Task A_program_that_is_stopped_before_it_has_a_handler_gets_the_signal_once()
+    {
+        const string script = "echo ready; sleep 3; trap 'n=$((n+1))' TERM; until [ $n ]; do sleep 0.1; done; sleep 1; exit $n";
+        ContainerPlan plan = EngineFixture.Plan("sh", "-c", script);
+        try
+        {
+            await Runtime.PrepareAsync(plan, Ct);
+            await Runtime.StartAsync(plan.TaskId, Ct);
+            await SaysAsync(plan, "ready");
+            await Runtime.StopAsync(plan.TaskId, new StopOptions(null, TimeSpan.FromMinutes(1)), Ct);
+            Assert.Equal(1, (await Runtime.WaitAsync(plan.TaskId, Ct)).ExitCode);
+        }
+        finally
+        {
+            await fixture.RemoveAsync(plan.TaskId);
+        }
+    }
+
+    [Fact]
     public async Task Stops_with_the_signal_and_kills_after_the_grace()
     {
         const string script = "trap 'echo got it; exit 3' USR1; trap '' TERM; echo ready; while true; do sleep 0.1; done";

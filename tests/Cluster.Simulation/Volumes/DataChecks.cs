@@ -148,6 +148,10 @@ internal sealed class DataChecks
 
             // The operator has to decide about these. RecoveryChecks sees to it that the decision helps.
             if (volume.Move is null && NeedsOperator(state, volume)) continue;
+
+            // Whether the awaited member may be unavailable is checked with its slot.
+            if (volume is { Phase: VolumePhase.Copying, IsDone: true }
+                && state.TasksOfNode(volume.NodeId).Any(static task => task.Hold.StartsWith("the move of", StringComparison.Ordinal))) continue;
             bool isBlocked = volume.Event is { Action: VolumeEvent.Blocked };
             if (volume.Move is not null || (volume.IsClosed && !isBlocked) || (volume.KeepsTasks && !isBlocked))
                 return $"volume {volume.Name} is {volume.Phase}: {volume.Event?.Message} {volume.Error}";

@@ -31,7 +31,7 @@ public sealed partial class NetworkDriver
     public Task RunAsync(CancellationToken ct)
     {
         // After a reboot, peers must hear that the tasks are gone, even if containerd is slow to tell the agent.
-        if (_namespaces.List().Count == 0) UseReadyTasks([]);
+        if (_namespaces.List().Count == 0) UseReadyTasks([], []);
         return Steps.RunTogetherAsync([RunMaintenanceAsync, FollowPathsAsync, RunResetsAsync], ct);
     }
 

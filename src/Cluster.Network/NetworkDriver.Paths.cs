@@ -16,7 +16,8 @@ public sealed partial class NetworkDriver
     public long PathEjections => _paths.Ejections;
 
     /// <summary>Sets the tasks of this node that can take connections, which its peers learn. Thread-safe.</summary>
-    public void UseReadyTasks(IReadOnlyList<TaskId> tasks) => _paths.UseReadyTasks(tasks);
+    public void UseReadyTasks(IReadOnlyList<TaskId> tasks, IReadOnlyList<TaskId> primaries) =>
+        _paths.UseReadyTasks(tasks, primaries);
 
     /// <summary>Sets the tasks that the proxy has ejected, which other traffic then avoids too. Thread-safe.</summary>
     public void UseEjectedTasks(IReadOnlyList<TaskId> tasks) => _paths.UseEjectedTasks(tasks);

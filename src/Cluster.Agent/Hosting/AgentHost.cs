@@ -206,7 +206,7 @@ public sealed partial class AgentHost(AgentHostOptions options)
             }
 
             _volumeAssignments = core.VolumeAssignments;
-            if (core.ReadyTasks is { } ready) options.UseReadyTasks?.Invoke(ready);
+            if (core.ReadyTasks is { } ready) options.UseReadyTasks?.Invoke(ready, core.Primaries);
             _isStoring = true;
             await StoreAsync(file, changes, ct);
             _isStoring = false;

@@ -28,7 +28,7 @@ public enum PathMessageKind
 /// </param>
 public readonly record struct PathMessage(PathMessageKind Kind, ulong Token, long Tick, ulong Digest, int FullSize)
 {
-    /// <summary>In a report, the <see cref="TagOf"/> each ready task.</summary>
+    /// <summary>In a report, the <see cref="TagOf"/> each ready task, and the <see cref="PrimaryTagOf"/> each primary.</summary>
     public ValueList<uint> Tasks { get; init; }
 
     /// <summary>Shortens an id. If two tasks of a node share a tag, only the managers can withdraw one of them.</summary>
@@ -37,6 +37,8 @@ public readonly record struct PathMessage(PathMessageKind Kind, ulong Token, lon
         ulong half = unchecked((ulong)task.Value ^ (ulong)(task.Value >> 64));
         return unchecked((uint)(half ^ (half >> 32)));
     }
+
+    public static uint PrimaryTagOf(TaskId task) => ~TagOf(task);
 }
 
 /// <summary>Sends a message. Returns false if it has not left the node, which says nothing about the path.</summary>

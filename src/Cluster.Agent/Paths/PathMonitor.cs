@@ -1,6 +1,7 @@
 using System.Collections.ObjectModel;
 using Cluster.Agent.Networking;
 using Cluster.Model.Addresses;
+using Cluster.Model.Members;
 using Cluster.Model.Paths;
 
 namespace Cluster.Agent.Paths;
@@ -27,6 +28,7 @@ public sealed class PathMonitor(ulong token, PathSender send)
     private NetworkTable _table = NetworkTable.Empty;
     private PathMtus _mtus;
     private IReadOnlyCollection<TaskId>? _ready;
+    private IReadOnlyCollection<TaskId> _primaries = [];
     private bool _isMeshBlocked;
     private IReadOnlyDictionary<PathKey, PathState> _inherited = ReadOnlyDictionary<PathKey, PathState>.Empty;
 
@@ -84,7 +86,7 @@ public sealed class PathMonitor(ulong token, PathSender send)
             );
         ILookup<NetworkAddress, NodeEndpoint> nodes = table.Nodes.ToLookup(static node => node.Address);
         OrderedDictionary<PathKey, ProbedPath> paths = [];
-        foreach ((PathKey key, List<TaskId> tasks) in ProbeTargets.In(table))
+        foreach ((PathKey key, List<ListedTask> tasks) in ProbeTargets.In(table))
         {
             // A machine that has joined again has two nodes, and nothing says whose version and key it has.
             NodeEndpoint[] there = [.. nodes[key.Peer]];
@@ -109,11 +111,12 @@ public sealed class PathMonitor(ulong token, PathSender send)
             ReportOwnTasks();
     }
 
-    /// <summary>Takes this node's ready tasks. The managers must not hear of a new one before this call.</summary>
+    /// <summary>Takes this node's ready tasks and primaries. The managers must not hear of a new one before this call.</summary>
     /// <returns>Whether <see cref="Decide"/> may have another result now.</returns>
-    public bool UseReadyTasks(IReadOnlyCollection<TaskId> tasks)
+    public bool UseReadyTasks(IReadOnlyCollection<TaskId> tasks, IReadOnlyCollection<TaskId> primaries)
     {
         _ready = tasks;
+        _primaries = primaries;
         return ReportOwnTasks();
     }
 
@@ -165,7 +168,8 @@ public sealed class PathMonitor(ulong token, PathSender send)
     }
 
     /// <summary>Returns the managers' table without the tasks to avoid, and the services that the node is cut off from.</summary>
-    public (NetworkTable Table, ValueList<ServiceId> CutOff) Decide() => EndpointFilter.Apply(_table, ReachOf);
+    public (NetworkTable Table, ValueList<ServiceId> CutOff) Decide() =>
+        EndpointFilter.Apply(PrimaryRoles.Apply(_table, HasOtherRole, ReachOf), ReachOf);
 
     /// <summary>Whether the node is cut off from at least half of the services with a route or a published port.</summary>
     public bool MissesManySites(ValueList<ServiceId> cutOff)
@@ -202,10 +206,10 @@ public sealed class PathMonitor(ulong token, PathSender send)
         if (_ready is null)
             return false;
         if (!_isMeshBlocked)
-            return _own.Use(_ready);
+            return _own.Use(_ready, _primaries);
 
         IEnumerable<TaskId> behindMesh = _table.Tasks.Where(IsBehindMesh).Select(static task => task.Id);
-        return _own.Use([.. _ready.Except(behindMesh)]);
+        return _own.Use([.. _ready.Except(behindMesh)], _primaries);
     }
 
     private uint OffsetOf(PathKey key) =>
@@ -222,6 +226,16 @@ public sealed class PathMonitor(ulong token, PathSender send)
         bool isDue = withFullSize || path.Verdict.Full.IsOverdue(_now);
         if (isDue && size > 0 && send(key, probe with { FullSize = size }))
             path.Verdict.Full.Sent(_now);
+    }
+
+    private bool HasOtherRole(TaskEndpoint task)
+    {
+        if (task.NodeAddress == _table.NodeAddress)
+            return _own.IsPrimary(task.Id) == (task.Role == MemberRole.Standby);
+        return IsReportedOn(isEncrypted: false) || IsReportedOn(isEncrypted: true);
+
+        bool IsReportedOn(bool isEncrypted) =>
+            _paths.GetValueOrDefault(new PathKey(task.NodeAddress, isEncrypted))?.Tasks.HasOtherRole(task.Id) == true;
     }
 
     private TaskReach ReachOf(TaskEndpoint task)

@@ -10,26 +10,27 @@ internal static class ProbeTargets
     private const int ExtraPeers = 15;
 
     /// <summary>Returns each path with the tasks behind it that may get connections.</summary>
-    public static OrderedDictionary<PathKey, List<TaskId>> In(NetworkTable table)
+    public static OrderedDictionary<PathKey, List<ListedTask>> In(NetworkTable table)
     {
-        OrderedDictionary<PathKey, List<TaskId>> targets = [];
+        OrderedDictionary<PathKey, List<ListedTask>> targets = [];
         Dictionary<NetworkId, bool> encryption = table.Networks.ToDictionary(
             static network => network.Id,
             static network => network.IsEncrypted
         );
         foreach (TaskEndpoint task in table.Tasks)
         {
-            if (!EndpointFilter.IsCandidate(task) || !IsPeer(task.NodeAddress, table))
+            bool mayServe = EndpointFilter.IsCandidate(task) || PrimaryRoles.MayBecomePrimary(task);
+            if (!mayServe || !IsPeer(task.NodeAddress, table))
                 continue;
             foreach (AttachedAddress address in task.Addresses)
             {
                 if (!encryption.TryGetValue(address.NetworkId, out bool isEncrypted))
                     continue;
                 PathKey path = new(task.NodeAddress, isEncrypted);
-                if (!targets.TryGetValue(path, out List<TaskId>? tasks))
-                    targets.Add(path, [task.Id]);
-                else if (tasks[^1] != task.Id)
-                    tasks.Add(task.Id);
+                if (!targets.TryGetValue(path, out List<ListedTask>? tasks))
+                    targets.Add(path, [new(task.Id, task.Role)]);
+                else if (tasks[^1].Id != task.Id)
+                    tasks.Add(new(task.Id, task.Role));
             }
         }
 

@@ -1,6 +1,6 @@
 namespace Cluster.Agent.Paths;
 
-/// <summary>Tells the nodes that probe this one which of its tasks are ready, whenever they hold an older list.</summary>
+/// <summary>Tells the nodes that probe this one which of its tasks are ready or primaries, whenever they hold an older list.</summary>
 internal sealed class ReadyTaskReporter
 {
     /// <summary>So many nodes are told of a change at once. Any others hear of it after their next probe.</summary>
@@ -8,6 +8,7 @@ internal sealed class ReadyTaskReporter
 
     private readonly OrderedDictionary<PathKey, PathMessage> _lastProbes = [];
     private HashSet<TaskId>? _ready;
+    private HashSet<TaskId> _primaries = [];
     private ValueList<uint> _tags;
     private ulong _digest;
     private bool _mayHaveNews;
@@ -15,13 +16,17 @@ internal sealed class ReadyTaskReporter
     /// <summary>False while the agent has not looked at the machine's containers.</summary>
     public bool HasFailed(TaskId task) => _ready?.Contains(task) == false;
 
+    /// <summary>Null while the agent has not looked at the machine's containers.</summary>
+    public bool? IsPrimary(TaskId task) => _ready is null ? null : _primaries.Contains(task);
+
     /// <summary>Returns whether the list has changed.</summary>
-    public bool Use(IReadOnlyCollection<TaskId> ready)
+    public bool Use(IReadOnlyCollection<TaskId> ready, IReadOnlyCollection<TaskId> primaries)
     {
-        if (_ready?.SetEquals(ready) == true)
+        if (_ready?.SetEquals(ready) == true && _primaries.SetEquals(primaries))
             return false;
         _ready = [.. ready];
-        _tags = [.. ready.Select(PathMessage.TagOf)];
+        _primaries = [.. primaries];
+        _tags = [.. ready.Select(PathMessage.TagOf), .. primaries.Select(PathMessage.PrimaryTagOf)];
 
         // FNV-1a, over the tags instead of bytes.
         _digest = _tags.Aggregate(0xcbf29ce484222325, static (hash, tag) => unchecked((hash ^ tag) * 0x100000001b3));

@@ -75,6 +75,9 @@ public sealed class AgentCore
     public IReadOnlyList<TaskId>? ReadyTasks =>
         _machine.IsAdopted ? [.. _store.All.Where(static task => task.Status.IsReady && !task.IsEnding).Select(static task => task.Id)] : null;
 
+    /// <summary>The tasks that pass their primary check.</summary>
+    public IReadOnlyList<TaskId> Primaries => [.. _store.All.Where(static task => task.Status.IsPrimary && !task.IsEnding).Select(static task => task.Id)];
+
     /// <summary>
     /// Every task on this node is terminal, the managers have acknowledged that, and no volume is half moved.
     /// </summary>

@@ -70,11 +70,11 @@ internal sealed partial class PathProber : IDisposable
 
     private bool IsOpen => _plain.Socket is not null;
 
-    public void UseReadyTasks(IReadOnlyCollection<TaskId> tasks)
+    public void UseReadyTasks(IReadOnlyCollection<TaskId> tasks, IReadOnlyCollection<TaskId> primaries)
     {
         lock (_lock)
         {
-            if (_monitor.UseReadyTasks(tasks))
+            if (_monitor.UseReadyTasks(tasks, primaries))
                 _news.Writer.TryWrite(true);
         }
     }

@@ -17,7 +17,7 @@ public sealed class MemberTests(SmallLabFixture fixture, ITestOutputHelper outpu
             image: lab/web:1
             hostname: "db-{{.Task.Slot}}"
             init: true
-            environment: {NODE: "{{.Node.Hostname}}"}
+            environment: {NODE: "{{.Node.Hostname}}", TASK: "{{.Task.ID}}"}
             entrypoint: [sh, -c, 'test $$(hostname) != db-1 || touch /tmp/primary; exec nc -ll -p 7000 -e sh -c "hostname; exec cat"']
             x-cluster-primary: {test: test -e /tmp/primary}
             ports: ["{{{PublishedPort}}}:7000"]
@@ -40,6 +40,7 @@ public sealed class MemberTests(SmallLabFixture fixture, ITestOutputHelper outpu
             await DeployAsync(lab, ct);
             string[] addresses = await AddressesAsync(lab, ct);
             await FollowsThePrimaryAsync(lab, ct);
+            await FollowsThePrimaryWithoutManagerAsync(lab, ct);
 
             (await lab.ClusterAsync(["service", "restart", "members_db"], ct)).OrThrow();
             Assert.Equal(addresses, await AddressesAsync(lab, ct));
@@ -111,6 +112,53 @@ public sealed class MemberTests(SmallLabFixture fixture, ITestOutputHelper outpu
             "1",
             await InMemberAsync(lab, 2, "netstat -tn | awk '$5 ~ /:7000$/ && $6 == \"ESTABLISHED\"' | wc -l", ct)
         );
+    }
+
+    /// <summary>The primary changes from db-2 to db-1 while the only manager is away.</summary>
+    private static async Task FollowsThePrimaryWithoutManagerAsync(Lab lab, CancellationToken ct)
+    {
+        ContainerRow first = await ContainerOfAsync(1);
+        ContainerRow second = await ContainerOfAsync(2);
+        await lab.KillDaemonAsync(lab.Managers[0], ct);
+        try
+        {
+            await InContainerAsync(lab, second, "rm /tmp/primary", ct);
+            await InContainerAsync(lab, first, "touch /tmp/primary", ct);
+            foreach (ContainerRow client in (ContainerRow[])[first, second])
+            {
+                await Eventually.HoldsAsync(
+                    $"the name leads to db-1 on {client.Host}",
+                    Eventually.Patience,
+                    async token =>
+                    {
+                        string reached = await InContainerAsync(lab, client, "nc -w 5 db 7000 </dev/null || :", token);
+                        return reached == "db-1" ? null : $"it leads to '{reached}'";
+                    },
+                    ct
+                );
+            }
+        }
+        finally
+        {
+            await lab.StartAsync(lab.Managers[0], ct);
+        }
+
+        async Task<ContainerRow> ContainerOfAsync(int slot)
+        {
+            string task = await InMemberAsync(lab, slot, "echo $TASK", ct);
+            return (await lab.ContainersAsync(ct)).Single(container => container.Id == task);
+        }
+    }
+
+    private static async Task<string> InContainerAsync(
+        Lab lab,
+        ContainerRow container,
+        string script,
+        CancellationToken ct
+    )
+    {
+        string[] command = ["ctr", "tasks", "exec", "--exec-id", "test", container.Id, "sh", "-c", script];
+        return (await lab.ExecuteAsync(container.Host, command, ct)).OrThrow().Output.Trim();
     }
 
     private static Task HasConnectionsAsync(Lab lab, int count, CancellationToken ct) =>

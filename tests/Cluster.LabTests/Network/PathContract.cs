@@ -52,7 +52,7 @@ internal static class PathContract
         await cluster.Nodes[1].RestartAsync();
         await RepairAsync(cluster);
         await ExpectAsync(entry, cluster.Nodes[1], PathState.Healthy);
-        cluster.Nodes[2].Plane.UseReadyTasks([]);
+        cluster.Nodes[2].Plane.UseReadyTasks([], []);
         await ExpectOnlyAsync("node2", "10.0.1.11");
 
         async Task ExpectOnlyAsync(string server, string address)

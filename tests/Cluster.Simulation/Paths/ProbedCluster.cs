@@ -2,6 +2,7 @@ using Cluster.Agent.Networking;
 using Cluster.Agent.Paths;
 using Cluster.Model.Addresses;
 using Cluster.Model.Ids;
+using Cluster.Model.Members;
 using Cluster.Model.Objects;
 
 namespace Cluster.Simulation.Paths;
@@ -110,8 +111,13 @@ internal sealed class ProbedCluster
             NodeId = node.Id,
             NodeAddress = node.Address,
             Addresses = [new AttachedAddress(Ingress.Id, node.Address)],
-            TakesConnections = !node.IsDown,
-            Absence = node.IsDown ? EndpointAbsence.ServesIfReachable : EndpointAbsence.None,
+            TakesConnections = !node.IsDown && node.ListedRole != MemberRole.Standby,
+            IsOpening = !node.IsDown && node.ListedRole == MemberRole.Standby,
+            Role = node.ListedRole,
+            Absence =
+                node.IsDown && node.ListedRole != MemberRole.Standby
+                    ? EndpointAbsence.ServesIfReachable
+                    : EndpointAbsence.None,
         };
 
     private bool Send(Node from, Node to, PathMessage message)
@@ -162,14 +168,25 @@ internal sealed class ProbedCluster
 
         public bool IsReady { get; private set; } = true;
 
+        public bool IsPrimary { get; private set; }
+
+        /// <summary>The task's role in the managers' table.</summary>
+        public MemberRole ListedRole { get; set; }
+
         /// <summary>The nodes to which the kernel's rules lead. They change only when the monitor announces news.</summary>
         public NodeId[] Uses { get; private set; } = [];
 
         public void SetReady(bool isReady)
         {
             IsReady = isReady;
-            if (Monitor?.UseReadyTasks(isReady ? [Task] : []) == true)
+            if (Monitor?.UseReadyTasks(isReady ? [Task] : [], IsPrimary ? [Task] : []) == true)
                 Decide();
+        }
+
+        public void SetPrimary(bool isPrimary)
+        {
+            IsPrimary = isPrimary;
+            SetReady(IsReady);
         }
 
         public void Tick()

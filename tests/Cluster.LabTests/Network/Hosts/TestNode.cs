@@ -73,7 +73,7 @@ internal sealed class TestNode : TestHost
 
     public Task StartProbingAsync(IReadOnlyList<TaskId> ready) => Thread.RunAsync(() =>
     {
-        Plane.UseReadyTasks(ready);
+        Plane.UseReadyTasks(ready, []);
         CancellationTokenSource stop = new();
         _probing = (Plane.FollowPathsAsync(stop.Token), stop);
     });

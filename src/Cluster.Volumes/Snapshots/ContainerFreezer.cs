@@ -23,6 +23,9 @@ internal sealed class ContainerFreezer(string notes, FreezeGate gate, TimeProvid
 
     private static readonly TimeSpan FreezeTimeout = TimeSpan.FromSeconds(5), PollPeriod = TimeSpan.FromMilliseconds(1);
 
+    /// <summary>A container that is not still after this time is thawed for a moment. The time doubles with each attempt.</summary>
+    private static readonly TimeSpan FirstPatience = TimeSpan.FromMilliseconds(50);
+
     /// <summary>A container may have two volumes, and the end of one snapshot must not thaw it for the other.</summary>
     private readonly SemaphoreSlim _turn = new(1, 1);
 
@@ -92,6 +95,7 @@ internal sealed class ContainerFreezer(string notes, FreezeGate gate, TimeProvid
     private void Freeze(string[] files, CancellationToken ct)
     {
         long since = time.GetTimestamp();
+        TimeSpan patience = FirstPatience;
         while (true)
         {
             // Version 1 can miss a process that is just forking, and tries again with each write.
@@ -99,7 +103,16 @@ internal sealed class ContainerFreezer(string notes, FreezeGate gate, TimeProvid
             if (files.All(IsStill)) return;
             if (time.GetElapsedTime(since) > FreezeTimeout)
                 throw new IOException("a process of its containers does not pause");
-            ct.WaitHandle.WaitOne(PollPeriod);
+            TimeSpan pause = PollPeriod;
+            if (time.GetElapsedTime(since) > patience)
+            {
+                // With version 1, an exec waits for ever for the frozen threads that it ends, as at the start of each health check.
+                foreach (string file in files.Where(static file => IsVersion1(file) && !IsStill(file))) Set(file, isFrozen: false);
+                pause = patience / 4;
+                patience *= 2;
+            }
+
+            ct.WaitHandle.WaitOne(pause);
             ct.ThrowIfCancellationRequested();
         }
     }

@@ -35,8 +35,9 @@ internal sealed class PeerTasks
     {
         if (tasks.Count == _listed.Count && tasks.TrueForAll(IsKnown))
             return;
-        _listed = tasks.ToDictionary(static task => task.Id, task =>
-            IsKnown(task) ? _listed[task.Id] : (task.Role, now)
+        _listed = tasks.ToDictionary(
+            static task => task.Id,
+            task => IsKnown(task) ? _listed[task.Id] : (task.Role, now)
         );
         Compare();
     }

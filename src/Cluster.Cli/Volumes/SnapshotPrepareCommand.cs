@@ -36,7 +36,7 @@ internal sealed class SnapshotPrepareCommand : VolumeCommand
             return;
         }
 
-        VolumeReplacement replacement = new(Context, node, volume);
+        VolumeReplacement replacement = new(Context, node, volume) { IsPlanned = true };
         await replacement.WhileStoppedAsync(() => node.AskAsync(request, ct), ct);
         await Output.WriteLineAsync(volume);
         await Output.FlushAsync(ct);

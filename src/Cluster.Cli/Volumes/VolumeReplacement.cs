@@ -18,6 +18,9 @@ internal sealed class VolumeReplacement(CliContext context, VolumeNode node, str
     private readonly SortedSet<string> _services = new(StringComparer.Ordinal);
     private ManagedVolume? _replicated;
 
+    /// <summary>Whether the work is maintenance, which obeys the limit on unavailable members. A restore does not.</summary>
+    public bool IsPlanned { get; init; }
+
     private DaemonConnection Daemon => node.Daemon;
 
     /// <summary>Stops the volume's tasks, runs the work, and lets them start again.</summary>
@@ -141,7 +144,12 @@ internal sealed class VolumeReplacement(CliContext context, VolumeNode node, str
             throw inUse;
         }
 
-        RestartVolumeTasksRequest request = new() { Name = volume, Node = node.Found.NodeId };
+        RestartVolumeTasksRequest request = new()
+        {
+            Name = volume,
+            Node = node.Found.NodeId,
+            Planned = IsPlanned,
+        };
         try
         {
             RestartVolumeTasksResponse response = await Daemon.ChangeAsync(

@@ -1,3 +1,4 @@
+using Cluster.Control.Members;
 using Cluster.Control.Orchestrator;
 using TaskStatus = Cluster.Model.Objects.TaskStatus;
 
@@ -15,9 +16,17 @@ public static class VolumeRestoreCommands
         WorkingTransaction transaction,
         string name,
         NodeId node,
-        IIdSource ids
+        IIdSource ids,
+        bool isPlanned = false
     )
     {
+        if (isPlanned && FindMemberWait(transaction, name, node) is { } wait)
+        {
+            return ClusterError.FailedPrecondition(
+                $"the tasks of volume {name} cannot stop now, try again later: a planned restart {wait.Text}"
+            );
+        }
+
         if (transaction.FindVolume(node, name) is { Move: not null })
         {
             return ClusterError
@@ -77,6 +86,21 @@ public static class VolumeRestoreCommands
 
         VolumeLoop.Save(transaction, next, new TransactionWriter(transaction));
         return transaction.GetVolume(volume.Id)!;
+    }
+
+    private static MemberWait? FindMemberWait(StoreView view, string volume, NodeId node)
+    {
+        (ServiceRecord Service, SlotKey Slot)[] users =
+        [
+            .. from task in view.TasksOfNode(node)
+            let service = view.GetService(task.ServiceId)
+            where task.IsCurrent() && service is not null && Uses(view, service, task, volume)
+            select (service, WorkQueue.SlotOf(task)),
+        ];
+        return MemberSet
+            .Of(view, users.Select(static user => user.Service))
+            .Select(set => set.FindWait([.. users.Select(static user => user.Slot)]))
+            .FirstOrDefault(static wait => wait is not null);
     }
 
     private static bool Uses(StoreView view, ServiceRecord service, TaskRecord task, string name) =>

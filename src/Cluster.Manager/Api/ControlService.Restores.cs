@@ -17,7 +17,8 @@ internal sealed partial class ControlService
             NodeId node = FindHome(await control.ReadForUserAsync(context.CancellationToken), request.Node);
             Result<IReadOnlyList<string>> services = await control.SubmitAsync(
                 ActorOf(context),
-                transaction => VolumeRestoreCommands.RestartTasks(transaction, request.Name, node, ids),
+                transaction =>
+                    VolumeRestoreCommands.RestartTasks(transaction, request.Name, node, ids, request.Planned),
                 context.CancellationToken
             );
             return new RestartVolumeTasksResponse { Services = { services.OrThrow() } };

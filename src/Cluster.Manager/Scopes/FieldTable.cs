@@ -185,7 +185,7 @@ internal static class FieldTable
             ["ListManagedVolumesRequest"] = new("name service node"),
             ["UpdateManagedVolumeRequest"] = new("name node copies every_ticks created"),
             ["MoveManagedVolumeRequest"] = new("name node target_node"),
-            ["RestartVolumeTasksRequest"] = new("name node"),
+            ["RestartVolumeTasksRequest"] = new("name node planned"),
             ["NoteVolumeRestoreRequest"] = new("name node"),
             ["RemoveManagedVolumeRequest"] = new("name node"),
             ["AdoptVolumeRequest"] = new("name node former_node"),

@@ -174,6 +174,30 @@ public sealed class MemberLimitTests
     }
 
     [Fact]
+    public void A_planned_restart_for_a_volume_is_refused_while_another_member_is_unavailable()
+    {
+        ServiceId db = _scene.Start("db", 3, MemberScene.WithData);
+        NodeId node = _scene.Task(db, 1).NodeId;
+        _scene.IsBroken = static task => task.Slot == 3;
+        _scene.Run(2);
+
+        Assert.Contains("waits for db.3", Restart(isPlanned: true), StringComparison.Ordinal);
+        Assert.Empty(_scene.Stopped);
+        Assert.Null(Restart(isPlanned: false));
+        Assert.Equal(["db.1"], _scene.Stopped);
+
+        string? Restart(bool isPlanned)
+        {
+            string? error = null;
+            Control.Change(tx =>
+                error = VolumeRestoreCommands.RestartTasks(tx, "db-1", node, Control.Ids, isPlanned).Error?.Message
+            );
+            _scene.Run(2);
+            return error;
+        }
+    }
+
+    [Fact]
     public void The_only_node_can_be_drained()
     {
         MemberScene scene = new(nodes: 1);

@@ -4,7 +4,7 @@ using Cluster.Model.States;
 namespace Cluster.Model.Health;
 
 /// <summary>How one slot of a service is doing.</summary>
-/// <param name="Newest">The slot's newest task.</param>
+/// <param name="Newest">The slot's newest task, unless that was given up while the right one runs.</param>
 /// <param name="Before">The task before it, if the history still has one.</param>
 /// <param name="Running">The task that serves, which during an update may be an older one. Null if none does.</param>
 /// <param name="Fault">Why the newest task does not run. Null if it runs, has finished, or is just starting.</param>
@@ -141,6 +141,12 @@ public readonly record struct SlotHealth(TaskRecord Newest, TaskRecord? Before, 
 
     private SlotHealth Finish(ServiceRecord service, ClusterNodes nodes)
     {
+        // After a rollback or a withdrawn drain, the failures of the replacement are history.
+        if (Running == Current && Current.Template == service.Template && !IsWanted(Newest) && IsWanted(Current))
+        {
+            return (this with { Newest = Current, Before = null }).Finish(service, nodes);
+        }
+
         bool runsOnce = service.Spec.Mode.IsJob() || service.Spec.Restart.Condition != RestartCondition.Any;
         return this with
         {

@@ -1,3 +1,4 @@
+using Cluster.Control;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.Problems;
@@ -141,6 +142,29 @@ public sealed class ServiceProblemTests
         _scene.Crash = static _ => null;
         _scene.Run(16 * Minute);
         _scene.AssertAlerts("-crash-loop web");
+    }
+
+    [Fact]
+    public void A_crash_loop_beside_the_old_task_ends_with_the_rollback()
+    {
+        ServiceId web = Control.AddService("web", 2, static spec =>
+            spec with
+            {
+                Update = spec.Update with { Order = UpdateOrder.StartFirst },
+            }
+        );
+        TemplateId good = Control.State.GetService(web)!.Template;
+        _scene.Run(5);
+        _scene.Crash = task => task.Template == good ? null : Exit;
+        Control.UpdateImage(web, "lab/web:2");
+        _scene.Run(2 * Minute);
+        _scene.Single(ProblemKinds.CrashLoop);
+
+        Control.Rollback(web);
+        _scene.Run(2 * Minute);
+
+        Assert.Empty(Control.State.Problems);
+        Assert.Empty(Control.State.HealthOf(Control.State.GetService(web)!).Faults);
     }
 
     [Fact]

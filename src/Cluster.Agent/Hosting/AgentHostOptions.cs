@@ -42,7 +42,9 @@ public sealed record AgentHostOptions
     /// <summary>Null if this node cannot serve routes.</summary>
     public IRouteProxy? Proxy { get; init; }
 
-    /// <summary>Gets <see cref="Tasks.AgentCore.ReadyTasks"/> and the primaries before the managers do, to tell other nodes. Must not block.</summary>
+    /// <summary>
+    /// Gets <see cref="Tasks.AgentCore.ReadyTasks"/> and the primaries before the managers do, to tell other nodes. Must not block.
+    /// </summary>
     public Action<IReadOnlyList<TaskId>, IReadOnlyList<TaskId>>? UseReadyTasks { get; init; }
 
     /// <summary>Creates a TCP socket in the network namespace of a task, for <c>cluster forward</c>.</summary>

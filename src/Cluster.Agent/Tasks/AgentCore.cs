@@ -76,7 +76,8 @@ public sealed class AgentCore
         _machine.IsAdopted ? [.. _store.All.Where(static task => task.Status.IsReady && !task.IsEnding).Select(static task => task.Id)] : null;
 
     /// <summary>The tasks that pass their primary check.</summary>
-    public IReadOnlyList<TaskId> Primaries => [.. _store.All.Where(static task => task.Status.IsPrimary && !task.IsEnding).Select(static task => task.Id)];
+    public IReadOnlyList<TaskId> Primaries =>
+        [.. _store.All.Where(static task => task.Status.IsPrimary && !task.IsEnding).Select(static task => task.Id)];
 
     /// <summary>
     /// Every task on this node is terminal, the managers have acknowledged that, and no volume is half moved.

@@ -143,6 +143,22 @@ public sealed class MemberTests(SmallLabFixture fixture, ITestOutputHelper outpu
             await lab.StartAsync(lab.Managers[0], ct);
         }
 
+        await Eventually.HoldsAsync(
+            "the manager knows the new primary",
+            Eventually.Patience,
+            async token =>
+            {
+                string[] list = ["service", "ps", "--format", "{{.Name}} {{.CurrentState}}", "members_db"];
+                CommandResult tasks = await lab.ClusterAsync(list, token);
+                bool isKnown = tasks.Lines.Any(static line =>
+                    line.StartsWith("members_db.1", StringComparison.Ordinal)
+                    && line.EndsWith("primary", StringComparison.Ordinal)
+                );
+                return isKnown ? null : tasks.Output + tasks.Errors;
+            },
+            ct
+        );
+
         async Task<ContainerRow> ContainerOfAsync(int slot)
         {
             string task = await InMemberAsync(lab, slot, "echo $TASK", ct);

@@ -28,11 +28,15 @@ internal static class DrainPulls
     public static bool IsAwaited(StoreView view, SlotKey slot) => Find(view, slot) is { } pull && !PrePull.IsDone(pull);
 
     /// <summary>Ends the pull if the replacement has its node or is gone, or the pull's node can no longer take it.</summary>
-    /// <returns>Whether the slot still has one.</returns>
+    /// <returns>Whether the slot still has one for a drain.</returns>
     public static bool Review(SlotKey slot, ReconcileContext context)
     {
         StoreView view = context.View;
-        if (Find(view, slot) is not { } pull || view.GetService(slot.ServiceId) is not { Removing: false } service)
+        if (
+            view.GetService(slot.ServiceId) is not { Removing: false } service
+            || IsUpdated(service)
+            || Find(view, slot) is not { } pull
+        )
         {
             return false;
         }
@@ -40,7 +44,7 @@ internal static class DrainPulls
         bool isNeeded =
             view.GetNode(pull.NodeId)?.IsAvailable() == true
             && view.TasksOfSlot(slot.ServiceId, slot.Slot).Any(static task => task.IsCurrent() && task.NodeId.IsNone);
-        if (isNeeded || IsUpdated(service))
+        if (isNeeded)
         {
             return true;
         }

@@ -19,7 +19,7 @@ internal sealed class DrainLoop : IControlLoop
     /// <summary>The slots that wait for the limit on unavailable members.</summary>
     private readonly SortedSet<SlotKey> _held = [];
 
-    /// <summary>The slots that have a task which pulls an image (<see cref="DrainPulls"/>).</summary>
+    /// <summary>The slots whose next node pulls the image for a drain (<see cref="DrainPulls"/>).</summary>
     private readonly SortedSet<SlotKey> _pulling = [];
 
     public void OnEvent(Change change, WorkQueue queue)

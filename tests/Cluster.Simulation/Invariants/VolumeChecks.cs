@@ -31,7 +31,7 @@ internal sealed class VolumeChecks(SimulationWorld world)
         foreach (Change change in batch.Changes)
         {
             if (change is { Before: VolumeClaim { NodeId.IsNone: false } before, After: null or VolumeClaim { NodeId.IsNone: true } })
-                Forget(before, state);
+                Forget(before, batch, state);
             if (change.After is not TaskRecord { NodeId.IsNone: false, SlotNode.IsNone: true } task) continue;
             if (change.Before is not TaskRecord { NodeId.IsNone: false }) CheckPlace(state, task);
             if (task is { DesiredState: <= TaskState.Running, Status.State: TaskState.Starting or TaskState.Running })
@@ -52,16 +52,25 @@ internal sealed class VolumeChecks(SimulationWorld world)
     }
 
     /// <summary>Somebody has asked for it, or has removed both the service and the node.</summary>
-    private void Forget(VolumeClaim claim, StoreSnapshot state)
+    private void Forget(VolumeClaim claim, ChangeBatch batch, StoreSnapshot state)
     {
         (string service, int slot, string volume) = (claim.Key.Service, claim.Key.Slot, claim.Key.Volume);
-        bool isReleased = world.Workload.HasReleased(service);
+        bool isReleased = world.Workload.HasReleased(service) || IsLostAndReleasedWithAnother(claim, batch, state);
         BreachException.Require(
             isReleased || (state.GetNode(claim.NodeId) is null && state.FindServiceByName(service) is null), Breach.DataLeft,
             $"v{state.Version}: {service}.{slot} gives up its data in {volume}, and nobody has asked for that");
         world.Counts.Add($"volume: {(isReleased ? "given up" : "forgotten with its service and node")}");
         _homes.Remove((service, slot, volume));
     }
+
+    /// <summary>Services can share a volume. If its node has lost it, a release for one of them ends the wait of all.</summary>
+    private bool IsLostAndReleasedWithAnother(VolumeClaim claim, ChangeBatch batch, StoreSnapshot state) =>
+        state.GetNode(claim.NodeId) is { Status.State: NodeState.Ready } node
+        && node.Description.Lacks(claim.Key.Volume)
+        && batch.Changes.Any(change => change is { Before: VolumeClaim other, After: VolumeClaim { NodeId.IsNone: true } }
+            && other.NodeId == claim.NodeId
+            && other.Key.Volume == claim.Key.Volume
+            && world.Workload.HasReleased(other.Key.Service));
 
     private static IEnumerable<(string Service, int Slot, string Volume)> VolumesOf(StoreSnapshot state, TaskRecord task)
     {

@@ -1,3 +1,4 @@
+using Cluster.Control.Volumes;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.States;
@@ -150,8 +151,7 @@ internal sealed class DataChecks
             if (volume.Move is null && NeedsOperator(state, volume)) continue;
 
             // Whether the awaited member may be unavailable is checked with its slot.
-            if (volume is { Phase: VolumePhase.Copying, IsDone: true }
-                && state.TasksOfNode(volume.NodeId).Any(static task => task.Hold.StartsWith("the move of", StringComparison.Ordinal))) continue;
+            if (volume is { Phase: VolumePhase.Copying, IsDone: true } && IsMoveHeld(state, volume)) continue;
             bool isBlocked = volume.Event is { Action: VolumeEvent.Blocked };
             if (volume.Move is not null || (volume.IsClosed && !isBlocked) || (volume.KeepsTasks && !isBlocked))
                 return $"volume {volume.Name} is {volume.Phase}: {volume.Event?.Message} {volume.Error}";
@@ -199,6 +199,12 @@ internal sealed class DataChecks
             .Where(static one => !one.Stamp.IsNone && !one.Stamp.IsDraft).OrderBy(static one => one.Stamp);
 
     public DiskContents? DiskOf(NodeId node) => node.IsNone ? null : _world.Agents.FirstOrDefault(agent => agent.Id == node)?.Contents;
+
+    private static bool IsMoveHeld(StoreSnapshot state, VolumeRecord volume) =>
+        state.TasksOfNode(volume.NodeId)
+            .Where(static task => task.Hold.StartsWith("the move of", StringComparison.Ordinal))
+            .SelectMany(task => VolumeGroup.RecordsOf(state, task))
+            .Any(held => held.Id == volume.Id || (!held.Group.IsNone && held.Group == volume.Group));
 
     private static bool Writes(AgentNode node, string name, Content origin) =>
         node.Disk?.IsWritten(name) == true && node.Contents.Volumes[name].Content.Origin == origin;

@@ -46,7 +46,7 @@ internal sealed class ControlLoopCaches
                 ServiceId id = ((ServiceRecord)change.Row).Id;
                 ServiceRecord? service = (ServiceRecord?)change.After;
                 Load.Apply((ServiceRecord?)change.Before, service);
-                Set(Updated, id, service is { Update: { IsGoingOn: true } or { IsPaused: true } });
+                Set(Updated, id, service is { Update: { IsOpen: true } });
                 Set(Global, id, service?.Spec.Mode.IsGlobal() == true);
                 Set(Jobs, id, service?.Spec.Mode.IsJob() == true);
                 Set(Dependent, id, service is { Spec.DependsOn.IsEmpty: false } or { PreviousSpec.DependsOn.IsEmpty: false });

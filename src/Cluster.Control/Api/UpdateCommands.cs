@@ -62,7 +62,7 @@ public static class UpdateCommands
     private static Result<ServiceRecord> Find(StoreView view, ServiceId id, string verb) => view.GetService(id) switch
     {
         null or { Removing: true } => Lookup.NotFound("service", id.ToString()),
-        { Update: { IsGoingOn: true } or { IsPaused: true } } service => service,
+        { Update: { IsOpen: true } } service => service,
         var service => ClusterError.FailedPrecondition(
             $"service {service.Spec.Name} has no update to {verb}"
                 + (verb == "abort" && service is { Update.State: UpdateState.Completed, PreviousSpec: not null }

@@ -18,7 +18,7 @@ internal static class DrainPulls
         StoreView view = context.View;
         bool followsDrain = view.TasksOfSlot(next.ServiceId, next.Slot)
             .Any(task => task.IsCurrent() && TaskHandover.IsDrained(view, task));
-        if (followsDrain && !IsUpdated(service) && Find(view, WorkQueue.SlotOf(next)) is null)
+        if (followsDrain && service.Update is not { IsOpen: true } && Find(view, WorkQueue.SlotOf(next)) is null)
         {
             PrePull.Begin(view, next, node, context);
         }
@@ -34,7 +34,7 @@ internal static class DrainPulls
         StoreView view = context.View;
         if (
             view.GetService(slot.ServiceId) is not { Removing: false } service
-            || IsUpdated(service)
+            || service.Update is { IsOpen: true }
             || Find(view, slot) is not { } pull
         )
         {
@@ -52,6 +52,4 @@ internal static class DrainPulls
         PrePull.End(pull, context);
         return false;
     }
-
-    private static bool IsUpdated(ServiceRecord service) => service.Update is { IsGoingOn: true } or { IsPaused: true };
 }

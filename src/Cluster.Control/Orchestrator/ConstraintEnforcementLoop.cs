@@ -23,8 +23,8 @@ internal sealed class ConstraintEnforcementLoop : IControlLoop
                 break;
 
             // Changes that happened during the update were deferred until its end.
-            case { Before: ServiceRecord { Update: { IsGoingOn: true } or { IsPaused: true } }, After: ServiceRecord after }
-                when after.Update is { IsGoingOn: false, IsPaused: false }:
+            case { Before: ServiceRecord { Update: { IsOpen: true } }, After: ServiceRecord after }
+                when after.Update is { IsOpen: false }:
                 queue.Services.Add(after.Id);
                 break;
         }
@@ -55,7 +55,7 @@ internal sealed class ConstraintEnforcementLoop : IControlLoop
             ServiceId id = queue.Services.Min;
             queue.Services.Remove(id);
             if (transaction.GetService(id) is { Removing: false, Spec.Placement.Constraints.IsEmpty: false } service
-                && service is { Spec.Mode: ServiceMode.Replicated, Update: null or { IsGoingOn: false, IsPaused: false } }
+                && service is { Spec.Mode: ServiceMode.Replicated, Update: null or { IsOpen: false } }
                 && TaskHandover.HasMisplaced(transaction, service))
                 context.Put(service, ServiceRevisions.Move(transaction, service));
         }

@@ -48,7 +48,7 @@ internal static class GlobalOrchestrator
         if (!Fill(transaction, service, served, constraints, DependencyGates.StartOf(transaction, service, taken), context)) return false;
 
         // An update does not wait for nodes that are down or paused; it resumes when they are back.
-        if (!isOutdated || service.Update is not { IsGoingOn: false, IsPaused: false }) return true;
+        if (!isOutdated || service.Update is not { IsOpen: false }) return true;
         if (!context.HasRoom(1)) return false;
         context.Put(service, ServiceRevisions.Resume(transaction, service, "continues on a node that is back up"));
         return true;
@@ -60,7 +60,7 @@ internal static class GlobalOrchestrator
     /// </summary>
     public static bool KeepsUnwanted(ServiceRecord service) => service is
         {
-            Update: { IsCatchingUp: false, CompletedAt.IsNone: true } and ({ IsGoingOn: true } or { IsPaused: true }), PreviousSpec: { } previous,
+            Update: { IsCatchingUp: false, CompletedAt.IsNone: true, IsOpen: true }, PreviousSpec: { } previous,
         }
         && previous.Placement.Constraints != service.Spec.Placement.Constraints;
 

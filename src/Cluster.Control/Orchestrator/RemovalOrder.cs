@@ -35,7 +35,7 @@ internal static class RemovalOrder
     /// </summary>
     private static bool NeededBefore(StoreView view, ServiceRecord service, ServiceRecord other)
     {
-        if (service is { Update: { IsGoingOn: true } or { IsPaused: true }, PreviousSpec: { } previous } && previous.Needs(other)) return true;
+        if (service is { Update: { IsOpen: true }, PreviousSpec: { } previous } && previous.Needs(other)) return true;
         TemplateId[] former =
         [
             .. view.RevisionsOf(service.Id.Value).SelectMany(static revision => revision.Services).Where(spec => spec.Needs(other))

@@ -40,7 +40,7 @@ internal static class ServiceRevisions
             return WithGate(transaction, service, changed with { Update = DeploymentStrategyRules.Begin(transaction, service, changed, update) });
         }
 
-        if (service.Update is not ({ IsGoingOn: true } or { IsPaused: true })) return changed;
+        if (service.Update is not { IsOpen: true }) return changed;
         return changed with
         {
             PreviousSpec = service.PreviousSpec is { } previous
@@ -152,7 +152,7 @@ internal static class ServiceRevisions
     /// </summary>
     private static bool MovesTasks(StoreView view, ServiceRecord before, ServiceRecord after) =>
         before.Spec.Placement.Constraints != after.Spec.Placement.Constraints
-            && (before.Update is { IsGoingOn: true } or { IsPaused: true } || TaskHandover.HasMisplaced(view, after));
+            && (before.Update is { IsOpen: true } || TaskHandover.HasMisplaced(view, after));
 
     /// <summary>
     /// Returns the spec's template, or a template of the existing tasks that differs only in its stop periods.

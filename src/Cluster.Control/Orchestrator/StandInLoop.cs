@@ -130,7 +130,7 @@ internal sealed class StandInLoop : IControlLoop
         context.Put(standIn, standIn with { DesiredState = TaskState.Running });
 
         // An update does not wait for a slot whose task fits nowhere.
-        if (standIn.Template != service.Template && service.Update is { IsGoingOn: false, IsPaused: false })
+        if (standIn.Template != service.Template && service.Update is { IsOpen: false })
         {
             context.Put(service, ServiceRevisions.Resume(transaction, service, "continues on a node that is back up"));
         }

@@ -47,7 +47,7 @@ internal static class TaskHandover
 
     /// <summary>Whether an update moves the task to another node although its placement is valid.</summary>
     public static bool IsMoved(ServiceRecord service, TaskRecord task) =>
-        service.Update is { IsGoingOn: true } or { IsPaused: true } && service.Update.Moves.Contains(task.Id);
+        service.Update is { IsOpen: true } && service.Update.Moves.Contains(task.Id);
 
     public static bool HasMisplaced(StoreView view, ServiceRecord service)
     {

@@ -143,7 +143,7 @@ internal static class TaskReplacement
     /// <summary>An update does not wait for tasks with a delay, so its service gets none. Neither does a volume's failover.</summary>
     private static ClusterTime? FindEvictionTime(ServiceRecord service, TaskRecord old, ReconcileContext context)
     {
-        if (service.Update is { IsGoingOn: true } or { IsPaused: true } || !StandInRules.MayBegin(context.View, old)) return null;
+        if (service.Update is { IsOpen: true } || !StandInRules.MayBegin(context.View, old)) return null;
         if (Volumes.VolumeGroup.RecordsOf(context.View, old).Any()) return null;
         ClusterTime turn = context.View.GetNode(old.NodeId)!.Status.EvictAfter;
         return turn > context.Now ? turn : null;

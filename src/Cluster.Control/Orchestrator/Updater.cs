@@ -52,7 +52,7 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
             _watches.Remove(row.Id);
         switch (change)
         {
-            case { After: ServiceRecord { Update: { IsGoingOn: true } or { IsPaused: true } } service }:
+            case { After: ServiceRecord { Update: { IsOpen: true } } service }:
                 queue.Services.Add(service.Id);
                 break;
             case { Table: Table.Tasks } when caches.Updated.Contains(((TaskRecord)change.Row).ServiceId)
@@ -111,8 +111,7 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
     private bool Reconcile(WorkingTransaction transaction, ServiceId id, ReconcileContext context)
     {
         // A rollback reconciles the same service a second time.
-        while (transaction.GetService(id) is { Removing: false, IsHeld: false, Update: { } update } service
-            && (update.IsGoingOn || update.IsPaused))
+        while (transaction.GetService(id) is { Removing: false, IsHeld: false, Update: { IsOpen: true } update } service)
         {
             _slots.Read(transaction, service, caches.Load);
             context.Examined(_slots.TaskCount);

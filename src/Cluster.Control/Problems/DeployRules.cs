@@ -44,9 +44,7 @@ internal static class DeployRules
 
     /// <summary>Returns the failed update as a cause. One that was rolled back explains nothing that happens later.</summary>
     public static IEnumerable<string> AsCause(ServiceFacts facts) =>
-        facts.Service.Update is { IsPaused: true } or { IsGoingOn: true }
-            ? [facts.IdOf(ProblemKinds.DeployFailed)]
-            : [];
+        facts.Service.Update is { IsOpen: true } ? [facts.IdOf(ProblemKinds.DeployFailed)] : [];
 
     /// <summary>Finds stacks that are stopped for a rollback with data, and operations that the leader has given up.</summary>
     public static IEnumerable<Symptom> FindOperations(Situation situation)

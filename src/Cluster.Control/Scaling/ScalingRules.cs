@@ -56,7 +56,7 @@ internal static class ScalingRules
             return new(count, count == policy.Min ? "that is the minimum" : Describe(scheduled!));
         if (demand.Missing is { } missing)
             return new(count, $"no task is removed while metrics are missing: {missing}");
-        if (service.Update is { IsGoingOn: true } or { IsPaused: true }) return new(count, DuringUpdate);
+        if (service.Update is { IsOpen: true }) return new(count, DuringUpdate);
         if (floor > 0 || Needed(demand.Tasks) > 1)
             return Lower(policy, count, Math.Max(floor, 1), demand, history, now);
         TimeSpan idle = now - (demand.LastUsed > history.CompleteSince ? demand.LastUsed : history.CompleteSince);

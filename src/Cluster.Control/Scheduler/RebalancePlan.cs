@@ -62,7 +62,7 @@ public static class RebalancePlan
 
     /// <summary>Global services and jobs need no moving, and an update reschedules tasks anyway.</summary>
     public static bool IsMovable(ServiceRecord service) =>
-        service is { Removing: false, Spec.Mode: ServiceMode.Replicated, Update: not ({ IsGoingOn: true } or { IsPaused: true }) };
+        service is { Removing: false, Spec.Mode: ServiceMode.Replicated, Update: not { IsOpen: true } };
 
     /// <summary>Whether a task has a volume that its replacement on another node would not find.</summary>
     private static bool HasData(TaskTemplate template, NodeRecord node) => template.Container.Mounts.Any(

@@ -62,6 +62,9 @@ public sealed record UpdateStatus
     /// <summary>Whether the update has stopped partway and waits for the user to resume it.</summary>
     public bool IsPaused => State is UpdateState.Paused or UpdateState.RollbackPaused;
 
+    /// <summary>Whether an update or rollback is running or paused.</summary>
+    public bool IsOpen => IsGoingOn || IsPaused;
+
     /// <summary>Whether a user has paused the update. Only <c>service update --continue</c> resumes it.</summary>
     public bool IsPausedOnRequest => IsPaused && Cause == UpdateCause.User;
 

@@ -16,16 +16,12 @@ internal sealed class DrainLoop : IControlLoop
     /// </summary>
     private readonly SortedDictionary<SlotKey, (ClusterTime Since, ClusterTime Due)> _waiting = [];
 
-    /// <summary>The slots that wait for the limit on unavailable members.</summary>
+    /// <summary>The slots that wait for the limit on unavailable members, or for their next node to pull the image.</summary>
     private readonly SortedSet<SlotKey> _held = [];
-
-    /// <summary>The slots whose next node pulls the image for a drain (<see cref="DrainPulls"/>).</summary>
-    private readonly SortedSet<SlotKey> _pulling = [];
 
     public void OnEvent(Change change, WorkQueue queue)
     {
         if (_held.Count > 0 && MemberSet.MayChange(change)) queue.Slots.UnionWith(_held);
-        if (_pulling.Count > 0 && MemberSet.MayChange(change)) queue.Slots.UnionWith(_pulling);
         switch (change)
         {
             case { After: NodeRecord after } when change.Before is not NodeRecord before || !NodeFacts.AreSame(before, after):
@@ -50,7 +46,6 @@ internal sealed class DrainLoop : IControlLoop
     {
         _waiting.Clear();
         _held.Clear();
-        _pulling.Clear();
     }
 
     public ReconcileResult Reconcile(WorkingTransaction transaction, WorkQueue queue, ReconcileContext context)
@@ -83,8 +78,7 @@ internal sealed class DrainLoop : IControlLoop
                 _waiting[slot] = (_waiting.TryGetValue(slot, out (ClusterTime Since, ClusterTime) known) ? known.Since : context.Now, due);
             else
                 _waiting.Remove(slot);
-            if (DrainPulls.Review(slot, context)) _pulling.Add(slot);
-            else _pulling.Remove(slot);
+            if (DrainPulls.Review(slot, context)) _held.Add(slot);
 
             // Dequeue afterwards, so that the loop's own writes do not enqueue the slot again.
             queue.Slots.Remove(slot);

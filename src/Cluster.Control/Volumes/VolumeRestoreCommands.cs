@@ -20,7 +20,8 @@ public static class VolumeRestoreCommands
         bool isPlanned = false
     )
     {
-        if (isPlanned && FindMemberWait(transaction, name, node) is { } wait)
+        VolumeUser[] users = FindUsers(transaction, name, node);
+        if (isPlanned && FindMemberWait(transaction, users) is { } wait)
         {
             return ClusterError.FailedPrecondition(
                 $"the tasks of volume {name} cannot stop now, try again later: a planned restart {wait.Text}"
@@ -35,17 +36,11 @@ public static class VolumeRestoreCommands
         }
 
         SortedSet<string> services = new(StringComparer.Ordinal);
-        TaskRecord[] tasks =
-        [
-            .. transaction.TasksOfNode(node).OrderBy(static task => (task.Meta.CreatedVersion, task.Id)),
-        ];
-        foreach (TaskRecord task in tasks.Where(static task => task.IsLive()))
+        IEnumerable<VolumeUser> live = users
+            .Where(static user => user.Task.IsLive())
+            .OrderBy(static user => (user.Task.Meta.CreatedVersion, user.Task.Id));
+        foreach ((ServiceRecord service, TaskRecord task) in live)
         {
-            if (transaction.GetService(task.ServiceId) is not { } service || !Uses(transaction, service, task, name))
-            {
-                continue;
-            }
-
             services.Add(service.Spec.Name);
             if (!task.IsCurrent())
             {
@@ -88,23 +83,22 @@ public static class VolumeRestoreCommands
         return transaction.GetVolume(volume.Id)!;
     }
 
-    private static MemberWait? FindMemberWait(StoreView view, string volume, NodeId node)
-    {
-        (ServiceRecord Service, SlotKey Slot)[] users =
+    private static VolumeUser[] FindUsers(StoreView view, string volume, NodeId node) =>
         [
             .. from task in view.TasksOfNode(node)
             let service = view.GetService(task.ServiceId)
-            where task.IsCurrent() && service is not null && Uses(view, service, task, volume)
-            select (service, WorkQueue.SlotOf(task)),
+            where service is not null && VolumeGroup.NamesOf(view, service, task.Template, task.Slot).Contains(volume)
+            select new VolumeUser(service, task),
         ];
+
+    private static MemberWait? FindMemberWait(StoreView view, VolumeUser[] users)
+    {
+        VolumeUser[] current = Array.FindAll(users, static user => user.Task.IsCurrent());
         return MemberSet
-            .Of(view, users.Select(static user => user.Service))
-            .Select(set => set.FindWait([.. users.Select(static user => user.Slot)]))
+            .Of(view, current.Select(static user => user.Service))
+            .Select(set => set.FindWait([.. current.Select(static user => WorkQueue.SlotOf(user.Task))]))
             .FirstOrDefault(static wait => wait is not null);
     }
-
-    private static bool Uses(StoreView view, ServiceRecord service, TaskRecord task, string name) =>
-        VolumeGroup.NamesOf(view, service, task.Template, task.Slot).Contains(name);
 
     /// <summary>A job is repeated only if its restart policy allows that. A service always continues.</summary>
     private static bool NeedsSuccessor(StoreView view, ServiceRecord service, TaskRecord stopped)
@@ -133,4 +127,6 @@ public static class VolumeRestoreCommands
             StartAfter = now,
             Status = TaskStatus.New with { Since = now, Message = $"the volume of {stopped.Id} is replaced" },
         };
+
+    private sealed record VolumeUser(ServiceRecord Service, TaskRecord Task);
 }

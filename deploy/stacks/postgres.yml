@@ -39,10 +39,9 @@ services:
       interval: 2s
       retries: 5
     stop_grace_period: 2m # for the shutdown checkpoint
-    deploy: &one-per-node
+    deploy:
       replicas: 3
       placement: {max_replicas_per_node: 1}
-      x-cluster-members: {max_unavailable: 1} # the others have the same data
 
   etcd:
     image: lab/etcd:3
@@ -61,7 +60,10 @@ services:
     networks: [etcd]
     # A read through the quorum, which only a member that has caught up can complete.
     x-cluster-readiness: {http: 2379/health, interval: 2s, retries: 5}
-    deploy: *one-per-node
+    deploy:
+      replicas: 3
+      placement: {max_replicas_per_node: 1}
+      x-cluster-members: {group: etcd} # all three have the same data
 
 configs:
   patroni.yml:

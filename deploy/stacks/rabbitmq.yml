@@ -38,7 +38,7 @@ services:
     deploy:
       replicas: 3
       placement: {max_replicas_per_node: 1}
-      x-cluster-members: {max_unavailable: 1} # the others have the same data
+      x-cluster-members: {group: rabbitmq} # all three have the same data
 
 configs:
   cluster.conf:

@@ -26,10 +26,9 @@ services:
       interval: 2s
       retries: 5
     stop_grace_period: 1m # a primary waits for its replicas before it exits
-    deploy: &one-per-node
+    deploy:
       replicas: 3
       placement: {max_replicas_per_node: 1}
-      x-cluster-members: {max_unavailable: 1} # the others have the same data
 
   sentinel:
     image: redis:7
@@ -43,7 +42,10 @@ services:
       test: redis-cli -p 26379 sentinel ckquorum redis | grep -q ^OK
       interval: 2s
       retries: 5
-    deploy: *one-per-node
+    deploy:
+      replicas: 3
+      placement: {max_replicas_per_node: 1}
+      x-cluster-members: {group: sentinel} # all three have the same data
 
 configs:
   # A primary that restarts must not take writes while Sentinel may be promoting a replica: they would be lost. So it

@@ -30,8 +30,11 @@ internal sealed class MemberOutcomes(StoreView before)
                 continue;
             }
 
-            // Slots in names alone may as well mean shards, or replicas without a quorum, of which half are enough.
-            bool isDeclared = set.Services.Any(static service => service.Spec.DeclaresMembers());
+            // Others may as well be shards, or replicas without a quorum, of which half are enough. A limit tells nothing,
+            // because it is also how an operator overrides a held operation.
+            bool isDeclared = set.Services.Any(static service =>
+                service.Spec.Members.Group.Length > 0 || service.Spec.Container.PrimaryCheck is not null
+            );
             if (!isDeclared && 2 * left >= all)
             {
                 continue;

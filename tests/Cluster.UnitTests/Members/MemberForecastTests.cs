@@ -25,22 +25,30 @@ public sealed class MemberForecastTests
         string reason
     )
     {
-        ServiceId db = _scene.Start("db", members, spec =>
-            MemberScene.WithData(spec) with
-            {
-                Members = new MemberPolicy { MaxUnavailable = limit },
-            }
-        );
+        ServiceId db = _scene.Start("db", members, spec => MemberScene.WithData(spec) with { Members = new MemberPolicy
+                {
+                    Group = "db",
+                    MaxUnavailable = limit,
+                } });
 
         FailureForecast forecast = Without(db, lostNodes);
 
         Assert.Equal((isOutage, reason), (forecast.IsOutage, Assert.Single(forecast.Services).Reasons[0]));
     }
 
-    [Fact]
-    public void The_volume_of_an_undeclared_member_may_be_a_shard_so_its_loss_is_an_outage()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public void The_volume_of_an_undeclared_member_may_be_a_shard_so_its_loss_is_an_outage(int limit)
     {
-        FailureForecast forecast = Without(_scene.Start("db", 3, MemberScene.WithData), lostNodes: 1);
+        ServiceId db = _scene.Start("db", 3, spec =>
+            MemberScene.WithData(spec) with
+            {
+                Members = new MemberPolicy { MaxUnavailable = limit },
+            }
+        );
+
+        FailureForecast forecast = Without(db, lostNodes: 1);
 
         Assert.True(forecast.IsOutage);
         Assert.Contains(forecast.Volumes, static volume => volume.IsOutage);

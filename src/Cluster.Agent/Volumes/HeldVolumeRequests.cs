@@ -22,6 +22,8 @@ internal sealed class HeldVolumeRequests(IVolumeFiles files, StandaloneContainer
     private static readonly TimeSpan CloseSilence = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(100);
 
+    private readonly SemaphoreSlim _pauseTurn = new(1, 1);
+
     public async Task StageAsync(VolumeRequest request, IExecClient client, CancellationToken ct)
     {
         await using IVolumeStage stage = await files.StageAsync(request.Volume, request.SizeBytes, ct);
@@ -38,10 +40,36 @@ internal sealed class HeldVolumeRequests(IVolumeFiles files, StandaloneContainer
         await WhileHeardAsync(client, StageSilence, stage.WatchAsync, ct);
     }
 
-    public Task ViewAsync(IReadOnlyList<string> places, IExecClient client, CancellationToken ct) =>
-        places.Count > 0
-            ? WhileHeardAsync(client, StageSilence, heard => HoldViewsAsync(places, client, heard), ct)
+    public Task ViewAsync(VolumeRequest request, IExecClient client, CancellationToken ct) =>
+        request.Places.Count > 0
+            ? CopyWhileHeardAsync(
+                request,
+                client,
+                StageSilence,
+                (shared, heard) => HoldViewsAsync(request.Places, client, shared, heard),
+                ct
+            )
             : throw new RuntimeException("the request names no volume and no path", IsTemporary: false);
+
+    /// <summary>Runs a copy whose result stays. It needs its client only to meet other nodes.</summary>
+    public async Task CopyAsync(
+        VolumeRequest request,
+        IExecClient client,
+        Func<ISharedPause, CancellationToken, Task> copyAsync,
+        CancellationToken ct
+    )
+    {
+        if (!request.SharesPause)
+        {
+            await copyAsync(ISharedPause.None, ct);
+            return;
+        }
+
+        if (!await CopyWhileHeardAsync(request, client, Timeout.InfiniteTimeSpan, copyAsync, ct))
+        {
+            throw new RuntimeException("the command ended before the copy was complete", IsTemporary: true);
+        }
+    }
 
     public async Task CloseAsync(string volume, IExecClient client, CancellationToken ct)
     {
@@ -77,9 +105,14 @@ internal sealed class HeldVolumeRequests(IVolumeFiles files, StandaloneContainer
             Entries = view.Entries,
         };
 
-    private async Task HoldViewsAsync(IReadOnlyList<string> places, IExecClient client, CancellationToken ct)
+    private async Task HoldViewsAsync(
+        IReadOnlyList<string> places,
+        IExecClient client,
+        ISharedPause shared,
+        CancellationToken ct
+    )
     {
-        await using IPlaceViews held = await files.Places.ViewAsync(places, ct);
+        await using IPlaceViews held = await files.Places.ViewAsync(places, shared, ct);
         VolumeViews answer = new() { Views = { held.Views.Select(ToProto) } };
         if (answer.CalculateSize() > MaxViewsBytes)
         {
@@ -108,12 +141,38 @@ internal sealed class HeldVolumeRequests(IVolumeFiles files, StandaloneContainer
         await Task.Delay(Timeout.InfiniteTimeSpan, time, ct);
     }
 
-    /// <summary>Runs endless work until it fails, or until the client ends the call or falls silent.</summary>
-    private async Task WhileHeardAsync(
+    private Task<bool> CopyWhileHeardAsync(
+        VolumeRequest request,
+        IExecClient client,
+        TimeSpan maxSilence,
+        Func<ISharedPause, CancellationToken, Task> copyAsync,
+        CancellationToken ct
+    )
+    {
+        if (!request.SharesPause)
+        {
+            return WhileHeardAsync(client, maxSilence, heard => copyAsync(ISharedPause.None, heard), ct);
+        }
+
+        SharedPauseClient shared = new(client, _pauseTurn);
+        return WhileHeardAsync(client, maxSilence, CopyInTurnAsync, ct, shared.Receive);
+
+        async Task CopyInTurnAsync(CancellationToken heard)
+        {
+            // The copy begins by locking its volumes.
+            await shared.WaitForTurnAsync(heard);
+            await copyAsync(shared, heard);
+        }
+    }
+
+    /// <summary>Runs work until it ends, or until the client ends the call or falls silent.</summary>
+    /// <returns>False if the client has ended the call first.</returns>
+    private async Task<bool> WhileHeardAsync(
         IExecClient client,
         TimeSpan maxSilence,
         Func<CancellationToken, Task> work,
-        CancellationToken ct
+        CancellationToken ct,
+        Action<ExecInput>? receive = null
     )
     {
         using CancellationTokenSource silence = new(maxSilence, time);
@@ -129,12 +188,14 @@ internal sealed class HeldVolumeRequests(IVolumeFiles files, StandaloneContainer
         }
 
         await first;
+        return first == working;
 
         async Task ListenAsync()
         {
-            await foreach (ExecInput _ in client.ReadAsync(ending.Token))
+            await foreach (ExecInput input in client.ReadAsync(ending.Token))
             {
                 silence.CancelAfter(maxSilence);
+                receive?.Invoke(input);
             }
         }
     }

@@ -12,7 +12,7 @@ public interface IDataPlaces
     /// Copies the places as they are at one instant, with one pause of all their containers. A path below another one gets
     /// no view of its own, and the other one fails unless it has the files of both.
     /// </summary>
-    Task<IPlaceViews> ViewAsync(IReadOnlyList<string> places, CancellationToken ct);
+    Task<IPlaceViews> ViewAsync(IReadOnlyList<string> places, ISharedPause shared, CancellationToken ct);
 
     /// <summary>Returns the size of the files of each place that has files on this node.</summary>
     Task<IReadOnlyDictionary<string, long>> MeasureAsync(IReadOnlyList<string> places, CancellationToken ct);

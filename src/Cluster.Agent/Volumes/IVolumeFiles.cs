@@ -24,8 +24,11 @@ public interface IVolumeFiles : IVolumeSnapshots
     /// <summary>Creates a new volume with the content of a snapshot.</summary>
     Task RestoreAsNewAsync(string volume, string snapshot, string newVolume, CancellationToken ct);
 
+    /// <summary>Takes snapshots at the same instant as other nodes.</summary>
+    Task<IReadOnlyList<VolumeSnapshot>> TakeAsync(IReadOnlyList<SnapshotKey> group, ISharedPause shared, CancellationToken ct);
+
     /// <summary>Creates volumes with new ids, the files that others have at one instant, and these labels on top of the others'.</summary>
-    Task CloneAsync(IReadOnlyList<(string Volume, string NewVolume)> group, Labels labels, CancellationToken ct);
+    Task CloneAsync(IReadOnlyList<(string Volume, string NewVolume)> group, Labels labels, ISharedPause shared, CancellationToken ct);
 
     /// <summary>Writes a tar archive of a snapshot, or of the volume at one moment if none is named.</summary>
     Task SaveAsync(string volume, string? snapshot, Stream archive, CancellationToken ct);

@@ -41,12 +41,12 @@ public sealed class VolumeRequests(IVolumeStore volumes, IVolumeFiles files, Sta
             V1.VolumeAction.List => AnswerAsync(client, await ListAsync(request, ct), ct),
             V1.VolumeAction.Remove => RemoveAsync(volume, ct),
             V1.VolumeAction.Limit => files.LimitAsync(volume, request.SizeLimit, ct),
-            V1.VolumeAction.Take => TakeAsync(request, ct),
+            V1.VolumeAction.Take => _held.CopyAsync(request, client, (shared, token) => TakeAsync(request, shared, token), ct),
             V1.VolumeAction.RemoveSnapshot => files.RemoveAsync(volume, request.Snapshot, ct),
             V1.VolumeAction.Restore when request.NewVolume.Length > 0 =>
                 files.RestoreAsNewAsync(volume, request.Snapshot, request.NewVolume, ct),
             V1.VolumeAction.Restore => RestoreAsync(request, ct),
-            V1.VolumeAction.Clone => CloneAsync(request, ct),
+            V1.VolumeAction.Clone => _held.CopyAsync(request, client, (shared, token) => CloneAsync(request, shared, token), ct),
             V1.VolumeAction.Save => SendAsync(client, archive => files.SaveAsync(volume, snapshot, archive, ct), ct),
             V1.VolumeAction.Load => ReceiveAsync(client, archive => files.LoadAsync(volume, archive, ct), ct),
             V1.VolumeAction.Find => files.UseAsync(volume, snapshot, tree => tree.Find(request.Path) is { } found
@@ -69,7 +69,7 @@ public sealed class VolumeRequests(IVolumeStore volumes, IVolumeFiles files, Sta
             V1.VolumeAction.SyncChanges => AnswerAsync(client, await Sync.FindChangesAsync(request, ct), ct),
             V1.VolumeAction.Stage => _held.StageAsync(request, client, ct),
             V1.VolumeAction.Commit => CommitAsync(request, ct),
-            V1.VolumeAction.View => _held.ViewAsync(request.Places, client, ct),
+            V1.VolumeAction.View => _held.ViewAsync(request, client, ct),
             V1.VolumeAction.Measure => MeasureAsync(request, client, ct),
             V1.VolumeAction.Deliver => DeliverAsync(request, client, ct),
             V1.VolumeAction.Close => _held.CloseAsync(volume, client, ct),
@@ -113,18 +113,19 @@ public sealed class VolumeRequests(IVolumeStore volumes, IVolumeFiles files, Sta
                 await files.RemoveAsync(volume, snapshot.Name, ct);
     }
 
-    private async Task TakeAsync(VolumeRequest request, CancellationToken ct)
+    private async Task TakeAsync(VolumeRequest request, ISharedPause shared, CancellationToken ct)
     {
         string[] group = [request.Volume, .. request.Places];
         await RequireFreeAsync(group, request.Snapshot, ct);
-        IReadOnlyList<VolumeSnapshot> taken = await files.TakeAsync([.. group.Select(volume => new SnapshotKey(volume, request.Snapshot))], ct);
+        IReadOnlyList<VolumeSnapshot> taken =
+            await files.TakeAsync([.. group.Select(volume => new SnapshotKey(volume, request.Snapshot))], shared, ct);
         if (taken.FirstOrDefault(static one => !one.IsConsistent) is not { } busy) return;
         foreach (VolumeSnapshot snapshot in taken) await files.RemoveAsync(snapshot.Volume, snapshot.Name, ct);
         throw new RuntimeException(files.DescribeBusy(busy.Volume), IsTemporary: false);
     }
 
-    private Task CloneAsync(VolumeRequest request, CancellationToken ct) => request.Places.Count == request.NewVolumes.Count
-        ? files.CloneAsync([(request.Volume, request.NewVolume), .. request.Places.Zip(request.NewVolumes)], Labels.From(request.Labels), ct)
+    private Task CloneAsync(VolumeRequest request, ISharedPause shared, CancellationToken ct) => request.Places.Count == request.NewVolumes.Count
+        ? files.CloneAsync([(request.Volume, request.NewVolume), .. request.Places.Zip(request.NewVolumes)], Labels.From(request.Labels), shared, ct)
         : throw new RuntimeException("new_volumes: each of the places needs one", IsTemporary: false);
 
     private async Task CommitAsync(VolumeRequest request, CancellationToken ct)

@@ -1,3 +1,4 @@
+using Cluster.Api.Calls;
 using Cluster.Backups.Catalog;
 using Cluster.Backups.Volumes;
 using Cluster.Client.Volumes;
@@ -14,7 +15,7 @@ internal sealed record PlaceResult(SavedVolume Volume, string? Error = null)
         new(Volume with { Snapshot = "" }, $"{Volume.Label} of {Volume.Node}: {reason}");
 }
 
-/// <summary>Saves one group: all its nodes take their snapshots at once, and then upload them.</summary>
+/// <summary>Saves one group: all its nodes take their snapshots in one pause, and then upload them.</summary>
 /// <param name="daemon">Any manager.</param>
 /// <param name="context">Gets the progress.</param>
 /// <param name="state">The state to which the data must fit.</param>
@@ -44,13 +45,22 @@ internal sealed class GroupBackup(
 
     public Task TakeSnapshotsAsync(CancellationToken ct)
     {
-        foreach (IGrouping<string, SelectedVolume> ofNode in _byNode.Where(ofNode => TakesViews(ofNode.Key)))
+        IGrouping<string, SelectedVolume>[] viewed = [.. _byNode.Where(ofNode => TakesViews(ofNode.Key))];
+        IReadOnlyDictionary<string, SharedPause.Participant> pause = SharedPause.Of(
+            viewed.Select(static ofNode => ofNode.Key)
+        );
+        foreach (IGrouping<string, SelectedVolume> ofNode in viewed)
         {
             V1.NodeVolumes node = new() { NodeId = ofNode.Key, NodeName = ofNode.First().Volume.Node };
             IEnumerable<string> places = ofNode
                 .SelectMany(static place => place.Parts.Prepend(place.Volume.Name))
                 .Distinct();
-            _views[ofNode.Key] = new NodeViews(new VolumeNode(daemon, node, IsHere: false), places, context.Time);
+            _views[ofNode.Key] = new NodeViews(
+                new VolumeNode(daemon, node, IsHere: false),
+                places,
+                pause.GetValueOrDefault(ofNode.Key),
+                context.Time
+            );
         }
 
         return Task.WhenAll(_views.Values.Select(views => views.WaitAsync(ct)));
@@ -99,7 +109,7 @@ internal sealed class GroupBackup(
 
     private async Task WarnOfSeveralInstantsAsync(IGrouping<string, SelectedVolume> ofNode)
     {
-        if (!_views.ContainsKey(ofNode.Key) && ofNode.Count() > 1)
+        if (!_views.ContainsKey(ofNode.Key) && (ofNode.Count() > 1 || _byNode.Count > 1))
         {
             await context.Error.WriteLineAsync(
                 $"warning: the volumes of {group.Name} on {ofNode.First().Volume.Node} are saved at different instants "

@@ -1,3 +1,4 @@
+using Cluster.Api.Calls;
 using Cluster.Api.V1;
 using Cluster.Client.Volumes;
 
@@ -7,12 +8,22 @@ namespace Cluster.Backups.Scheduling;
 internal sealed class NodeViews : IAsyncDisposable
 {
     private readonly HeldVolumeCall _call;
+    private readonly SharedPause.Participant? _pause;
     private Dictionary<string, VolumeView> _views = [];
     private string _error = "its node has taken no snapshot of it";
 
-    /// <summary>Sends the request at once, so that several nodes pause at the same time.</summary>
-    public NodeViews(VolumeNode node, IEnumerable<string> places, TimeProvider time) =>
-        _call = new HeldVolumeCall(node, new VolumeRequest { Action = VolumeAction.View, Places = { places } }, time);
+    /// <summary>Sends the request at once. Nodes that share a pause need <see cref="WaitAsync"/> to run for all of them.</summary>
+    public NodeViews(VolumeNode node, IEnumerable<string> places, SharedPause.Participant? pause, TimeProvider time)
+    {
+        VolumeRequest request = new()
+        {
+            Action = VolumeAction.View,
+            Places = { places },
+            SharesPause = pause is not null,
+        };
+        _pause = pause;
+        _call = new HeldVolumeCall(node, request, time, pause);
+    }
 
     /// <summary>Waits for the snapshots. A failure becomes the error of each view.</summary>
     public async Task WaitAsync(CancellationToken ct)
@@ -26,6 +37,10 @@ internal sealed class NodeViews : IAsyncDisposable
         catch (Exception e) when (!ct.IsCancellationRequested && ErrorText.Describe(e) is { } error)
         {
             _error = error;
+        }
+        finally
+        {
+            _pause?.Dispose();
         }
     }
 

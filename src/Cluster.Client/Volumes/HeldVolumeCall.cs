@@ -1,3 +1,4 @@
+using Cluster.Api.Calls;
 using Cluster.Api.V1;
 using Google.Protobuf;
 using Grpc.Core;
@@ -15,14 +16,21 @@ internal sealed class HeldVolumeCall : IAsyncDisposable
     private static readonly TimeSpan HeartbeatPeriod = TimeSpan.FromSeconds(5);
 
     private readonly VolumeNode _node;
+    private readonly SharedPause.Participant? _pause;
     private readonly CancellationTokenSource _ending = new();
     private readonly AsyncDuplexStreamingCall<ExecInput, ExecOutput> _call;
     private readonly Task _sending;
     private Task<ByteString>? _reading;
 
-    public HeldVolumeCall(VolumeNode node, VolumeRequest request, TimeProvider time)
+    public HeldVolumeCall(
+        VolumeNode node,
+        VolumeRequest request,
+        TimeProvider time,
+        SharedPause.Participant? pause = null
+    )
     {
         _node = node;
+        _pause = pause;
         _call = node.IsInCluster
             ? node.Daemon.VolumeData.RunOnVolume(cancellationToken: _ending.Token)
             : node.Daemon.LocalVolumeData.RunOnVolume(cancellationToken: _ending.Token);
@@ -72,8 +80,7 @@ internal sealed class HeldVolumeCall : IAsyncDisposable
             await _call.RequestStream.WriteAsync(new ExecInput { Start = start }, _ending.Token);
             while (true)
             {
-                await Task.Delay(HeartbeatPeriod, time, _ending.Token);
-                await _call.RequestStream.WriteAsync(new ExecInput { Data = ByteString.CopyFrom(0) }, _ending.Token);
+                await _call.RequestStream.WriteAsync(await NextInputAsync(time), _ending.Token);
             }
         }
         catch (Exception e)
@@ -83,6 +90,19 @@ internal sealed class HeldVolumeCall : IAsyncDisposable
         }
     }
 
+    /// <summary>Returns the next answer of a shared pause, or a heartbeat if that is due first.</summary>
+    private async Task<ExecInput> NextInputAsync(TimeProvider time)
+    {
+        using CancellationTokenSource waiting = CancellationTokenSource.CreateLinkedTokenSource(_ending.Token);
+        Task due = Task.Delay(HeartbeatPeriod, time, waiting.Token);
+        await Task.WhenAny(due, _pause?.Answers.WaitToReadAsync(waiting.Token).AsTask() ?? due);
+        await waiting.CancelAsync();
+        _ending.Token.ThrowIfCancellationRequested();
+        return _pause is not null && _pause.Answers.TryRead(out ExecInput? answer)
+            ? answer
+            : new ExecInput { Data = ByteString.CopyFrom(0) };
+    }
+
     private async Task<ByteString> ReceiveAsync()
     {
         try
@@ -90,6 +110,7 @@ internal sealed class HeldVolumeCall : IAsyncDisposable
             while (await _call.ResponseStream.MoveNext(_ending.Token))
             {
                 ExecOutput response = _call.ResponseStream.Current;
+                _pause?.Receive(response);
                 if (response.Error.Contains(UnknownAction, StringComparison.Ordinal))
                 {
                     throw new NodeTooOldException(_node.Name);

@@ -78,10 +78,11 @@ internal sealed class CloneCopier(ManagerEventLoop control, NodeVolumeCalls node
             );
         IEnumerable<string> apart = found
             .Volumes.Where(static volume => !volume.Node.TakesGroups)
-            .CountBy(static volume => volume.Node.NodeName)
-            .Where(static node => node.Value > 1)
+            .Where(_ => found.Volumes.Count > 1)
+            .Select(static volume => volume.Node.NodeName)
+            .Distinct()
             .Select(static node =>
-                $"the volumes on {node.Key} are not copied at the same instant until that node is upgraded"
+                $"the volumes on {node} are not copied at the same instant until that node is upgraded"
             );
         return new(ClonesService.Describe(plan))
         {

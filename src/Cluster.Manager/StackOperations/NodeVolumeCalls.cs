@@ -1,3 +1,4 @@
+using Cluster.Api.Calls;
 using Cluster.Manager.Api;
 using Cluster.Manager.EventLoop;
 using Cluster.Manager.NodeRelay;
@@ -37,11 +38,11 @@ internal sealed class NodeVolumeCalls(NodeExec nodes, VolumeDataService volumes,
         return answers;
     }
 
-    /// <summary>Each node takes the snapshots of its volumes in one pause.</summary>
+    /// <summary>Takes the snapshots of all volumes at one instant.</summary>
     public Task TakeAsync(IEnumerable<StackVolume> all, string snapshot, CancellationToken ct) =>
-        ForEachAsync(
-            GroupsOf(all),
-            group =>
+        InOnePauseAsync(
+            all,
+            (group, pause) =>
                 AskAsync(
                     group[0],
                     new()
@@ -51,7 +52,8 @@ internal sealed class NodeVolumeCalls(NodeExec nodes, VolumeDataService volumes,
                         Places = { group.Skip(1).Select(static one => one.Name) },
                     },
                     $"the snapshot of {Describe(group)} failed",
-                    ct
+                    ct,
+                    pause
                 ),
             ct
         );
@@ -107,75 +109,109 @@ internal sealed class NodeVolumeCalls(NodeExec nodes, VolumeDataService volumes,
     public Task RequireReplaceableAsync(StackVolume volume, CancellationToken ct) =>
         AskAsync(volume, new() { Action = V1.VolumeAction.Close }, $"{volume} cannot be replaced", ct);
 
-    /// <summary>Each node copies its volumes in one pause. Returns when the managers know the copies.</summary>
-    public Task CopyAsync(IEnumerable<StackVolume> all, StackRecord clone, CancellationToken ct) =>
-        ForEachAsync(GroupsOf(all), group => CopyGroupAsync(group, clone, ct), ct);
+    /// <summary>Copies all volumes at one instant. Returns when the managers know the copies.</summary>
+    public async Task CopyAsync(IReadOnlyList<StackVolume> all, StackRecord clone, CancellationToken ct)
+    {
+        CloneNames names = new(clone);
+        StackVolume[] copies = [.. all.Select(volume => volume with { Name = names.Of(volume.Name) })];
+        StackVolume[] present =
+        [
+            .. copies.Where(copy => copy.Listed is { } listed && names.IsOwnVolume(listed.Name, listed.Labels)),
+        ];
 
-    /// <summary>Returns the volumes of each node. A node of an older version takes one at a time.</summary>
-    private static IEnumerable<StackVolume[]> GroupsOf(IEnumerable<StackVolume> all) =>
-        all.GroupBy(static volume => (volume.Node.NodeId, volume.Node.TakesGroups ? "" : volume.Name))
-            .Select(static group => group.ToArray());
+        // The copies that a former leader has made are kept only if they are complete: the rest would be from another instant.
+        if (present.Length < copies.Length)
+        {
+            await ForEachAsync(
+                present,
+                copy =>
+                    AskAsync(
+                        copy,
+                        new() { Action = V1.VolumeAction.Remove },
+                        $"the unfinished {copy} was not removed",
+                        ct
+                    ),
+                ct
+            );
+            await InOnePauseAsync(all, (group, pause) => CopyGroupAsync(group, clone, pause, ct), ct);
+        }
+
+        await ForEachAsync(copies, WaitForReportAsync, ct);
+
+        Task WaitForReportAsync(StackVolume copy) =>
+            committed.Current.GetNode(NodeId.Parse(copy.Node.NodeId)) is { } node
+                ? volumes.Reports.WaitForNewAsync(node, copy.Name, ct)
+                : Task.CompletedTask;
+    }
+
+    /// <summary>Makes one call for the volumes of each node. A node of an older version takes one volume at a time, on its own.</summary>
+    private static Task InOnePauseAsync(
+        IEnumerable<StackVolume> all,
+        Func<StackVolume[], SharedPause.Participant?, Task> call,
+        CancellationToken ct
+    )
+    {
+        ILookup<bool, StackVolume> byVersion = all.ToLookup(static volume => volume.Node.TakesGroups);
+        ILookup<string, StackVolume> byNode = byVersion[true].ToLookup(static volume => volume.Node.NodeId);
+        IReadOnlyDictionary<string, SharedPause.Participant> pause = SharedPause.Of(
+            byNode.Select(static ofNode => ofNode.Key)
+        );
+        return Task.WhenAll([
+            .. byNode.Select(CallNodeAsync),
+            ForEachAsync(byVersion[false], volume => call([volume], null), ct),
+        ]);
+
+        async Task CallNodeAsync(IGrouping<string, StackVolume> ofNode)
+        {
+            using SharedPause.Participant? participant = pause.GetValueOrDefault(ofNode.Key);
+            await call([.. ofNode], participant);
+        }
+    }
 
     private static string Describe(StackVolume[] group) =>
         group is [var only]
             ? $"{only}"
             : $"the volumes {string.Join(", ", group.Select(static one => one.Name))} on {group[0].Node.NodeName}";
 
-    /// <summary>The copies that a former leader has made are kept only if they are complete: the rest would be from another instant.</summary>
-    private async Task CopyGroupAsync(StackVolume[] group, StackRecord clone, CancellationToken ct)
+    private Task<byte[]> CopyGroupAsync(
+        StackVolume[] group,
+        StackRecord clone,
+        SharedPause.Participant? pause,
+        CancellationToken ct
+    )
     {
         CloneNames names = new(clone);
-        StackVolume[] copies = [.. group.Select(volume => volume with { Name = names.Of(volume.Name) })];
-        StackVolume[] present =
-        [
-            .. copies.Where(copy => copy.Listed is { } listed && names.IsOwnVolume(listed.Name, listed.Labels)),
-        ];
-        if (present.Length < copies.Length)
+        V1.VolumeRequest request = new()
         {
-            foreach (StackVolume copy in present)
-            {
-                await AskAsync(
-                    copy,
-                    new() { Action = V1.VolumeAction.Remove },
-                    $"the unfinished {copy} was not removed",
-                    ct
-                );
-            }
-
-            V1.VolumeRequest request = new()
-            {
-                Action = V1.VolumeAction.Clone,
-                NewVolume = copies[0].Name,
-                Places = { group.Skip(1).Select(static one => one.Name) },
-                NewVolumes = { copies.Skip(1).Select(static one => one.Name) },
-                CloneId = clone.Id.ToString(),
-                Labels = { names.VolumeLabels.Items },
-            };
-            await AskAsync(
-                group[0],
-                request,
-                $"{Describe(group)} {(group.Length > 1 ? "were" : "was")} not copied",
-                ct
-            );
-        }
-
-        if (committed.Current.GetNode(NodeId.Parse(group[0].Node.NodeId)) is { } node)
-        {
-            await ForEachAsync(copies, copy => volumes.Reports.WaitForNewAsync(node, copy.Name, ct), ct);
-        }
+            Action = V1.VolumeAction.Clone,
+            NewVolume = names.Of(group[0].Name),
+            Places = { group.Skip(1).Select(static one => one.Name) },
+            NewVolumes = { group.Skip(1).Select(one => names.Of(one.Name)) },
+            CloneId = clone.Id.ToString(),
+            Labels = { names.VolumeLabels.Items },
+        };
+        return AskAsync(
+            group[0],
+            request,
+            $"{Describe(group)} {(group.Length > 1 ? "were" : "was")} not copied",
+            ct,
+            pause
+        );
     }
 
     private async Task<byte[]> AskAsync(
         StackVolume volume,
         V1.VolumeRequest request,
         string failure,
-        CancellationToken ct
+        CancellationToken ct,
+        SharedPause.Participant? pause = null
     )
     {
         request.Volume = volume.Name;
+        request.SharesPause = pause is not null;
         NodeId node = NodeId.Parse(volume.Node.NodeId);
         using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(ct);
-        Answer answer = new(endsAtOutput: request.Action == V1.VolumeAction.Close, ending.Token);
+        Answer answer = new(endsAtOutput: request.Action == V1.VolumeAction.Close, pause, ending.Token);
         Task call = nodes.RunAsync(VolumeDataService.StartOf(node, request), answer, answer, ending.Token);
         Task lost = committed.WhenAsync(
             view => view.GetNode(node) is not { Status.State: not NodeState.Down },
@@ -191,8 +227,8 @@ internal sealed class NodeVolumeCalls(NodeExec nodes, VolumeDataService volumes,
         return error.Length == 0 ? [.. answer.Output] : throw Replies.Unmet($"{failure}: {error}");
     }
 
-    /// <summary>Collects a node's answer, and keeps the call open without sending anything.</summary>
-    private sealed class Answer(bool endsAtOutput, CancellationToken ending)
+    /// <summary>Collects a node's answer, and keeps the call open. It sends only the answers of a shared pause.</summary>
+    private sealed class Answer(bool endsAtOutput, SharedPause.Participant? pause, CancellationToken ending)
         : IAsyncStreamWriter<V1.ExecOutput>,
             IAsyncStreamReader<V1.ExecInput>
     {
@@ -205,10 +241,16 @@ internal sealed class NodeVolumeCalls(NodeExec nodes, VolumeDataService volumes,
 
         public WriteOptions? WriteOptions { get; set; }
 
-        public V1.ExecInput Current => throw new InvalidOperationException();
+        public V1.ExecInput Current { get; private set; } = new();
 
         public async Task<bool> MoveNext(CancellationToken cancellationToken)
         {
+            if (pause is not null)
+            {
+                Current = await pause.Answers.ReadAsync(cancellationToken);
+                return true;
+            }
+
             await Ended.Task.WaitAsync(ending).WaitAsync(cancellationToken);
             return false;
         }
@@ -217,6 +259,7 @@ internal sealed class NodeVolumeCalls(NodeExec nodes, VolumeDataService volumes,
 
         public Task WriteAsync(V1.ExecOutput message)
         {
+            pause?.Receive(message);
             Output.AddRange(message.Stdout.Span);
             if (Output.Count > MaxBytes)
             {

@@ -1,7 +1,6 @@
 using Cluster.Manager.Api;
 using Cluster.Model.Specs;
 using Cluster.Model.StackSnapshots;
-using Cluster.Model.States;
 
 namespace Cluster.Manager.StackOperations;
 
@@ -84,15 +83,13 @@ internal sealed record SnapshotPlan(
             yield return $"the snapshot of {volume} is a full copy: {reason}";
         }
 
-        foreach (ServiceSpec service in services.Where(WritesSeveralVolumes))
+        foreach (ServiceSpec service in services)
         {
-            if (volumes.Count(volume => !volume.Node.TakesGroups && volume.Services.Contains(service.Name)) > 1)
+            StackVolume[] own = [.. volumes.Where(volume => volume.Services.Contains(service.Name))];
+            if (own.Length > 1 && own.Any(static volume => !volume.Node.TakesGroups))
             {
                 yield return $"the volumes of service {service.Name} are not saved at the same instant until their node is upgraded";
             }
         }
     }
-
-    private static bool WritesSeveralVolumes(ServiceSpec service) =>
-        service.Container.Mounts.Count(static mount => mount is { Type: MountType.Volume, ReadOnly: false }) > 1;
 }

@@ -84,6 +84,9 @@ internal sealed partial class VolumeDataService(
         VolumeRequest request = Parse(start.VolumeRequest);
         if (VolumeAccess.ReachesHost(request) && authorizer.CallerOf(context) is not { IsAdministrator: true, Scope: null })
             throw new RpcException(new Status(StatusCode.PermissionDenied, "only administrators may back up or restore the paths of a node"));
+        // The caller could make the snapshots of all other stacks on the node wait.
+        if (request.SharesPause && authorizer.CallerOf(context) is not { IsAdministrator: true, Scope: null })
+            throw new RpcException(new Status(StatusCode.PermissionDenied, "shares_pause: only administrators may set it"));
         NodeRecord node = Lookup.Node(committed.Current, start.NodeId, self).OrThrow();
         if (VolumeAccess.WhyNot(committed.Current, node.Id, request) is { } reason)
             throw Replies.Refused(ErrorKind.FailedPrecondition, reason);

@@ -17,13 +17,17 @@ internal sealed class DataPlaces(
 {
     public static string Describe(string place) => Path.IsPathRooted(place) ? place : $"volume {place}";
 
-    public Task<IPlaceViews> ViewAsync(IReadOnlyList<string> places, CancellationToken ct) =>
+    public Task<IPlaceViews> ViewAsync(IReadOnlyList<string> places, ISharedPause shared, CancellationToken ct) =>
         VolumeSnapshots.GuardAsync<IPlaceViews>("take the snapshots", async () =>
         {
             ViewGroup group = new(await BlockingWork.RunAsync(pool.Begin), pool, time);
             try
             {
-                await snapshots.InTurnsAsync(places.Where(VolumeStore.IsName), () => FillAsync(group, places, ct), ct);
+                await snapshots.InTurnsAsync(
+                    places.Where(VolumeStore.IsName),
+                    () => FillAsync(group, places, shared, ct),
+                    ct
+                );
                 return group;
             }
             catch
@@ -101,13 +105,18 @@ internal sealed class DataPlaces(
             }
         });
 
-    private async Task<bool> FillAsync(ViewGroup group, IReadOnlyList<string> places, CancellationToken ct)
+    private async Task<bool> FillAsync(
+        ViewGroup group,
+        IReadOnlyList<string> places,
+        ISharedPause shared,
+        CancellationToken ct
+    )
     {
         IReadOnlyList<string> replaced = await users.FindReplacedAsync([.. places.Where(Path.IsPathRooted)], ct);
         await BlockingWork.RunAsync(() => group.Open(places, new PlaceFinder(store), replaced));
 
         // A backup has no other way to a consistent copy, so it may pause for as long as the freezer allows.
-        await snapshots.CaptureAsync(group.Members, GroupCapture.LongestPause, ct);
+        await snapshots.CaptureAsync(group.Members, GroupCapture.LongestPause, shared, ct);
         await BlockingWork.RunAsync(() => group.Build(places, DescribeBusy, ct));
         return true;
     }

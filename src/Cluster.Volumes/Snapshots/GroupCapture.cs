@@ -5,17 +5,20 @@ namespace Cluster.Volumes.Snapshots;
 /// <summary>
 /// Reads live trees as they are at one instant. All are read while their containers run, until little is left; then
 /// all those containers pause once, for the last pass. A tree that fails or changes too much drops out, and the others
-/// go on. An instance serves one capture.
+/// go on. An instance serves one capture. If nodes share the pause, none resumes its containers before all have paused
+/// theirs, so no tree has anything that was sent after another tree's picture.
 /// </summary>
 /// <param name="members">The trees, which get the results.</param>
 /// <param name="users">Finds their containers.</param>
 /// <param name="reserve">Pauses containers.</param>
+/// <param name="shared">The other nodes.</param>
 /// <param name="time">Measures the passes.</param>
 /// <param name="longestPlainPass">A tree without reflinks whose passes take longer gets no pause, and is not consistent.</param>
 internal sealed class GroupCapture(
     IReadOnlyList<GroupMember> members,
     IPlaceUsers users,
     ReserveAccess reserve,
+    ISharedPause shared,
     TimeProvider time,
     TimeSpan longestPlainPass
 )
@@ -28,6 +31,12 @@ internal sealed class GroupCapture(
     /// <summary>After a round of passes this short, little is left for the frozen one.</summary>
     private static readonly TimeSpan ShortRound = TimeSpan.FromMilliseconds(400);
 
+    /// <summary>How long containers stay paused for another node, which may have been lost.</summary>
+    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(5);
+
+    /// <summary>Whether the last pause ended before all nodes had paused.</summary>
+    private bool _resumedEarly;
+
     /// <summary>The instant that the trees show.</summary>
     public DateTimeOffset At { get; private set; }
 
@@ -37,15 +46,17 @@ internal sealed class GroupCapture(
 
     private GroupMember[] Live => [.. Active.Where(static member => member.Users.Count > 0)];
 
-    /// <summary>Repeats the last pass if a container has started during it, since that one was not frozen.</summary>
+    /// <summary>Repeats the last pass if a container has started during it, since that one was not frozen, or if a node was late.</summary>
     public async Task RunAsync(CancellationToken ct)
     {
+        // This lets the next node lock its volumes.
+        await shared.WaitForAllAsync(ct);
         List<GroupMember> disturbed = await FindNewUsersAsync(ct);
         for (int attempt = 0; attempt < MostPasses; attempt++)
         {
-            await BlockingWork.RunAsync(() => Capture(ct));
+            await CaptureAsync(ct);
             disturbed = await FindNewUsersAsync(ct);
-            if (disturbed.Count == 0)
+            if (!await shared.RepeatsAsync(disturbed.Count > 0 || _resumedEarly, ct))
             {
                 return;
             }
@@ -54,6 +65,13 @@ internal sealed class GroupCapture(
         foreach (GroupMember member in disturbed)
         {
             member.Failure = new IOException("its containers keep starting during the snapshot");
+        }
+
+        foreach (GroupMember member in Active.Where(_ => _resumedEarly))
+        {
+            member.Failure = new IOException(
+                $"another node needs more than {LongestWait.TotalSeconds:0} s to pause its containers"
+            );
         }
     }
 
@@ -79,37 +97,27 @@ internal sealed class GroupCapture(
         return disturbed;
     }
 
-    private void Capture(CancellationToken ct)
+    private async Task CaptureAsync(CancellationToken ct)
     {
         At = time.GetUtcNow();
-        foreach (GroupMember unused in Active.Except(Live))
-        {
-            Pass(unused, Writers.None, ct);
-        }
-
-        CatchUp(ct);
+        await PassAsync([.. Active.Except(Live)], Writers.None, ct);
+        await CatchUpAsync(ct);
         DropBusy();
-        if (Live is { Length: > 0 } live)
-        {
-            PassFrozen(live, ct);
-        }
+        await shared.RunAsync(() => BlockingWork.RunAsync(Flush), () => PauseAsync(ct), ct);
     }
 
-    private void CatchUp(CancellationToken ct)
+    /// <summary>All nodes make the same number of rounds, so that none falls behind while it waits for another.</summary>
+    private async Task CatchUpAsync(CancellationToken ct)
     {
         TimeSpan last = TimeSpan.MaxValue;
-        for (int round = 0; round < MostPasses && last > ShortRound; round++)
+        for (int round = 0; round < MostPasses; round++)
         {
             TimeSpan before = last;
             long since = time.GetTimestamp();
-            foreach (GroupMember member in Live)
-            {
-                Pass(member, Writers.Running, ct);
-            }
-
+            await PassAsync(Live, Writers.Running, ct);
             last = time.GetElapsedTime(since);
             bool gainsNothing = last * 1.3 > before;
-            if (gainsNothing)
+            if (!await shared.RepeatsAsync(last > ShortRound && !gainsNothing, ct))
             {
                 return;
             }
@@ -130,6 +138,11 @@ internal sealed class GroupCapture(
         }
     }
 
+    private Task PassAsync(GroupMember[] trees, Writers writers, CancellationToken ct) =>
+        trees.Length == 0
+            ? Task.CompletedTask
+            : BlockingWork.RunAsync(() => Array.ForEach(trees, member => Pass(member, writers, ct)));
+
     private void Pass(GroupMember member, Writers writers, CancellationToken ct)
     {
         long since = time.GetTimestamp();
@@ -138,14 +151,39 @@ internal sealed class GroupCapture(
         KillOnLoss(member);
     }
 
-    private void PassFrozen(GroupMember[] live, CancellationToken ct)
+    private async Task PauseAsync(CancellationToken ct)
+    {
+        _resumedEarly = false;
+        Task? allPaused = null;
+        if (Live is { Length: > 0 } live)
+        {
+            await BlockingWork.RunAsync(() => PassFrozen(live, Read, ct));
+        }
+
+        // A node that has paused nothing waits too, before it looks for containers that have started.
+        await (allPaused ?? shared.WaitForAllAsync(ct));
+
+        void Read(CancellationToken limit)
+        {
+            allPaused = shared.WaitForAllAsync(ct);
+            At = time.GetUtcNow();
+            foreach (GroupMember member in Live)
+            {
+                Try(member, () => member.Capture.Pass(Writers.Frozen, limit));
+            }
+
+            _resumedEarly = Task.WaitAny([allPaused], (int)LongestWait.TotalMilliseconds, limit) < 0;
+        }
+    }
+
+    private void PassFrozen(GroupMember[] live, Action<CancellationToken> read, CancellationToken ct)
     {
         try
         {
             Paused = reserve.WhileFrozen(
                 [.. live.SelectMany(static member => member.Users).Distinct()],
                 Flush,
-                Read,
+                read,
                 ct
             );
         }
@@ -157,16 +195,14 @@ internal sealed class GroupCapture(
         {
             Array.ForEach(live, KillOnLoss);
         }
+    }
 
-        void Flush() => Array.ForEach(live, member => Try(member, member.Capture.Flush));
-
-        void Read(CancellationToken limit)
+    private void Flush()
+    {
+        foreach (GroupMember member in Live)
         {
-            At = time.GetUtcNow();
-            foreach (GroupMember member in Live)
-            {
-                Try(member, () => member.Capture.Pass(Writers.Frozen, limit));
-            }
+            Try(member, member.Capture.Flush);
+            KillOnLoss(member);
         }
     }
 

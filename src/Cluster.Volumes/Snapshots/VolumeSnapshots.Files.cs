@@ -28,14 +28,14 @@ internal sealed partial class VolumeSnapshots
     /// The snapshots in between build on no others, so nothing has to be read for checksums. They are in a work directory, so
     /// not even a crash leaves them with the volumes.
     /// </summary>
-    public Task CloneAsync(IReadOnlyList<(string Volume, string NewVolume)> group, Labels labels, CancellationToken ct)
+    public Task CloneAsync(IReadOnlyList<(string Volume, string NewVolume)> group, Labels labels, ISharedPause shared, CancellationToken ct)
     {
         string[] volumes = [.. group.Select(static one => one.Volume)];
         return GuardAsync($"clone {Describe(volumes)}", async () =>
         {
             using WorkDirectory work = await BlockingWork.RunAsync(pool.Begin);
             SnapshotStore[] shelves = [.. volumes.Select((_, index) => new SnapshotStore(Path.Combine(work.Path, $"{index}"), time))];
-            Manifest[] manifests = await InTurnsAsync(volumes, () => CaptureAsync(volumes, shelves, ct), ct);
+            Manifest[] manifests = await InTurnsAsync(volumes, () => CaptureAsync(volumes, shelves, shared, ct), ct);
             foreach (((_, string newVolume), Manifest manifest, SnapshotStore shelf) in group.Zip(manifests, shelves))
             {
                 await InTurnAsync(newVolume, "create", _ => CreateCloneAsync(newVolume, manifest, shelf, labels, ct), ct);
@@ -135,7 +135,7 @@ internal sealed partial class VolumeSnapshots
     }
 
     /// <summary>Takes consistent snapshots without checksums, each into an empty store.</summary>
-    private async Task<Manifest[]> CaptureAsync(string[] volumes, SnapshotStore[] shelves, CancellationToken ct)
+    private async Task<Manifest[]> CaptureAsync(string[] volumes, SnapshotStore[] shelves, ISharedPause shared, CancellationToken ct)
     {
         List<SnapshotDraft> drafts = [];
         try
@@ -148,7 +148,7 @@ internal sealed partial class VolumeSnapshots
                 });
             }
 
-            (DateTimeOffset at, _) = await CaptureAsync(drafts, ct);
+            (DateTimeOffset at, _) = await CaptureAsync(drafts, shared, ct);
             return drafts.Find(static draft => !draft.Member.IsConsistent) is { } busy
                 ? throw new RuntimeException(DescribeBusy(busy.Member.Place), IsTemporary: false)
                 : await BlockingWork.RunAsync(() => drafts.Select(draft => draft.Commit(Temporary, at, addsChecksums: false, ct)).ToArray());
@@ -202,7 +202,7 @@ internal sealed partial class VolumeSnapshots
             state.Shelf.Remove(Temporary);
             try
             {
-                return (await TakeInTurnAsync([new(volume, Temporary)], ct))[0].IsConsistent
+                return (await TakeInTurnAsync([new(volume, Temporary)], ISharedPause.None, ct))[0].IsConsistent
                     ? state.Shelf.Hold(Temporary) ?? throw NoSnapshot(volume, Temporary)
                     : throw new RuntimeException(DescribeBusy(volume), IsTemporary: false);
             }

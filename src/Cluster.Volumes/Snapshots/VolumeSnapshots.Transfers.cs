@@ -128,7 +128,7 @@ internal sealed partial class VolumeSnapshots
         int swaps = state.Swaps;
         try
         {
-            await TakeInTurnAsync([new(volume, keepAs)], ct);
+            await TakeInTurnAsync([new(volume, keepAs)], ISharedPause.None, ct);
             return await changeAsync();
         }
         catch

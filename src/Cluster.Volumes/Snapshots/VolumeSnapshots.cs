@@ -122,11 +122,14 @@ internal sealed partial class VolumeSnapshots(
         }
     }
 
-    public Task<IReadOnlyList<VolumeSnapshot>> TakeAsync(IReadOnlyList<SnapshotKey> group, CancellationToken ct)
+    public Task<IReadOnlyList<VolumeSnapshot>> TakeAsync(IReadOnlyList<SnapshotKey> group, CancellationToken ct) =>
+        TakeAsync(group, ISharedPause.None, ct);
+
+    public Task<IReadOnlyList<VolumeSnapshot>> TakeAsync(IReadOnlyList<SnapshotKey> group, ISharedPause shared, CancellationToken ct)
     {
         string[] volumes = [.. group.Select(static one => one.Volume)];
         return GuardAsync($"take a snapshot of {Describe(volumes)}", () =>
-            InTurnsAsync(volumes, () => WithReserveAsync(group, () => TakeInTurnAsync(group, ct), ct), ct));
+            InTurnsAsync(volumes, () => WithReserveAsync(group, () => TakeInTurnAsync(group, shared, ct), ct), ct));
     }
 
     public Task PrepareAsync(string volume, CancellationToken ct) => InTurnAsync(volume, "prepare", async state =>
@@ -143,7 +146,7 @@ internal sealed partial class VolumeSnapshots(
         state.Shelf.Remove(Preparing);
         try
         {
-            await TakeInTurnAsync([new(volume, Preparing)], ct);
+            await TakeInTurnAsync([new(volume, Preparing)], ISharedPause.None, ct);
             return await RestoreAsync(volume, Preparing, volume, uses, static same => same, ct);
         }
         finally
@@ -225,7 +228,7 @@ internal sealed partial class VolumeSnapshots(
         }));
 
     /// <summary>Takes the snapshots that do not exist yet. A failure leaves none of them.</summary>
-    private async Task<IReadOnlyList<VolumeSnapshot>> TakeInTurnAsync(IReadOnlyList<SnapshotKey> group, CancellationToken ct)
+    private async Task<IReadOnlyList<VolumeSnapshot>> TakeInTurnAsync(IReadOnlyList<SnapshotKey> group, ISharedPause shared, CancellationToken ct)
     {
         SnapshotKey[] missing = [.. group.Distinct().Where(one => StateOf(one.Volume).Shelf.Find(Checked(one.Name)) is null)];
         List<SnapshotDraft> drafts = [];
@@ -238,7 +241,7 @@ internal sealed partial class VolumeSnapshots(
             }
 
             long since = time.GetTimestamp();
-            (DateTimeOffset at, TimeSpan paused) = await CaptureAsync(drafts, ct);
+            (DateTimeOffset at, TimeSpan paused) = await CaptureAsync(drafts, shared, ct);
             foreach (((string volume, string name), SnapshotDraft draft) in missing.Zip(drafts))
             {
                 Manifest manifest = await BlockingWork.RunAsync(() => draft.Commit(name, at, addsChecksums: !IsTransient(name), ct));
@@ -276,10 +279,10 @@ internal sealed partial class VolumeSnapshots(
     }
 
     /// <summary>Fails unless each volume could be read.</summary>
-    private async Task<(DateTimeOffset At, TimeSpan Paused)> CaptureAsync(List<SnapshotDraft> drafts, CancellationToken ct)
+    private async Task<(DateTimeOffset At, TimeSpan Paused)> CaptureAsync(List<SnapshotDraft> drafts, ISharedPause shared, CancellationToken ct)
     {
         GroupMember[] members = [.. drafts.Select(static draft => draft.Member)];
-        (DateTimeOffset At, TimeSpan Paused) result = await CaptureAsync(members, LongestPlainPause, ct);
+        (DateTimeOffset At, TimeSpan Paused) result = await CaptureAsync(members, LongestPlainPause, shared, ct);
         if (members.Length > 1 && Array.Find(members, static member => member.Failure is not null) is { Failure: { } failure } failed)
         {
             throw new IOException($"volume {failed.Place}: {failure.Message}", failure.HResult);
@@ -291,9 +294,9 @@ internal sealed partial class VolumeSnapshots(
 
     /// <summary>Reads trees at one instant, as <see cref="GroupCapture"/> describes. The caller has the turns of the volumes.</summary>
     public async Task<(DateTimeOffset At, TimeSpan Paused)> CaptureAsync(
-        IReadOnlyList<GroupMember> members, TimeSpan longestPlainPass, CancellationToken ct)
+        IReadOnlyList<GroupMember> members, TimeSpan longestPlainPass, ISharedPause shared, CancellationToken ct)
     {
-        GroupCapture group = new(members, placeUsers, _reserve, time, longestPlainPass);
+        GroupCapture group = new(members, placeUsers, _reserve, shared, time, longestPlainPass);
         await group.RunAsync(ct);
         return (group.At, group.Paused);
     }

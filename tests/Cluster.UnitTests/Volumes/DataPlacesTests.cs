@@ -32,7 +32,7 @@ public sealed class DataPlacesTests : IDisposable
         await File.WriteAllTextAsync(file, "0", None);
         _node.StartWriter(Path.Combine(_node.Store.PathOf("db"), "n"), Path.Combine(directory, "n"), file);
 
-        await using IPlaceViews held = await Places.ViewAsync(["db", directory, file], None);
+        await using IPlaceViews held = await Places.ViewAsync(["db", directory, file], ISharedPause.None, None);
 
         Assert.All(held.Views, static view => Assert.Equal("", view.Error));
         Assert.Equal([false, false, true], held.Views.Select(static view => view.IsFile));
@@ -51,7 +51,7 @@ public sealed class DataPlacesTests : IDisposable
         );
         string before = _node.Picture();
         PlaceView view;
-        await using (IPlaceViews held = await Places.ViewAsync(["db"], None))
+        await using (IPlaceViews held = await Places.ViewAsync(["db"], ISharedPause.None, None))
         {
             view = Assert.Single(held.Views);
             _node.Run("echo two >same; rm empty");
@@ -69,7 +69,7 @@ public sealed class DataPlacesTests : IDisposable
         _node.Run("echo 1 >file");
         string[] places = ["gone", Path.Combine(_host, "gone"), "/dev/null", "../db", "db"];
 
-        await using IPlaceViews held = await Places.ViewAsync(places, None);
+        await using IPlaceViews held = await Places.ViewAsync(places, ISharedPause.None, None);
 
         Assert.Equal(places, held.Views.Select(static view => view.Place));
         Assert.All(held.Views.SkipLast(1), static view =>
@@ -92,7 +92,11 @@ public sealed class DataPlacesTests : IDisposable
     {
         _node.Run($"mkdir site; {script}", _host);
 
-        await using IPlaceViews held = await Places.ViewAsync([$"{_host}/site", $"{_host}/site/db"], None);
+        await using IPlaceViews held = await Places.ViewAsync(
+            [$"{_host}/site", $"{_host}/site/db"],
+            ISharedPause.None,
+            None
+        );
 
         PlaceView site = held.Views[0];
         Assert.Contains(error, site.Error, StringComparison.Ordinal);

@@ -61,6 +61,13 @@ internal sealed class SnapshotNode : ISnapshotSource, IPlaceUsers, IProgress<(lo
     /// <summary>Sends the format without checksums, as between this version and an older one.</summary>
     public bool SendsOldFormat { get; set; }
 
+    /// <summary>Runs whenever a snapshot reads the clock, which it does at the start of each pause too.</summary>
+    public Action? OnClockRead
+    {
+        get => _time.OnRead;
+        set => _time.OnRead = value;
+    }
+
     public VolumeSnapshots Restart()
     {
         Snapshots = new VolumeSnapshots(_store, Pool, _freezer, this, _time, NullLogger.Instance);

@@ -1,4 +1,5 @@
 using Cluster.Agent.Runtime;
+using Cluster.Agent.Volumes;
 using Cluster.Containers;
 using Cluster.Model.Specs;
 using Microsoft.Win32.SafeHandles;
@@ -24,7 +25,7 @@ public sealed class VolumeCloneTests : IDisposable
         _node.Run("mkdir -m 700 base; seq 100000 >base/rows; ln base/rows hard; ln -s base soft");
         string original = _node.Picture();
 
-        await _node.Snapshots.CloneAsync([("db", "copy")], Owner, None);
+        await _node.Snapshots.CloneAsync([("db", "copy")], Owner, ISharedPause.None, None);
 
         Assert.Equal(original, _node.Picture("copy"));
         Assert.Equal(Owner, _node.Store.SettingsOf("copy").Labels);
@@ -43,7 +44,7 @@ public sealed class VolumeCloneTests : IDisposable
         _node.Unused.UnionWith(["db2", "wal2"]);
         _node.StartWriter(Path.Combine(_node.Root, "db", "n"), Path.Combine(_node.Root, "wal", "n"));
 
-        await _node.Snapshots.CloneAsync([("db", "db2"), ("wal", "wal2")], Owner, None);
+        await _node.Snapshots.CloneAsync([("db", "db2"), ("wal", "wal2")], Owner, ISharedPause.None, None);
 
         Assert.NotEmpty(_node.Run("cat n", "db2"));
         Assert.Equal(_node.Run("cat n", "db2"), _node.Run("cat n", "wal2"));
@@ -56,7 +57,7 @@ public sealed class VolumeCloneTests : IDisposable
         _node.Run("echo old >rows", "copy");
 
         RuntimeException error = await Assert.ThrowsAsync<RuntimeException>(() =>
-            _node.Snapshots.CloneAsync([("db", "copy")], Owner, None)
+            _node.Snapshots.CloneAsync([("db", "copy")], Owner, ISharedPause.None, None)
         );
 
         Assert.Equal("volume copy already exists on this node", error.Message);
@@ -71,7 +72,7 @@ public sealed class VolumeCloneTests : IDisposable
         _node.Run($"seq 9000000 | head -c {TableBytes} >table; sync table");
         await _node.Snapshots.TakeAsync("db", "earlier", None);
 
-        await _node.Snapshots.CloneAsync([("db", "copy")], Owner, None);
+        await _node.Snapshots.CloneAsync([("db", "copy")], Owner, ISharedPause.None, None);
 
         long shared = ExtentsOf("db").Sum(one => ExtentsOf("copy").Sum(other => Overlap(one, other)));
         Assert.InRange(shared, TableBytes - (1 << 20), TableBytes);

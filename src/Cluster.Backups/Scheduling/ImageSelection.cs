@@ -109,7 +109,9 @@ internal sealed class ImageSelection(DaemonConnection daemon, CliContext context
                 return;
             }
 
-            await context.Error.WriteLineAsync($"warning: image {image}, which no service uses, is left out: {error}");
+            await context.Error.WriteLineAsync(
+                $"warning: image {image}, which no service needs under this name, is left out: {error}"
+            );
         }
     }
 }

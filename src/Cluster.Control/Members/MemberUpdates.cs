@@ -5,9 +5,31 @@ namespace Cluster.Control.Members;
 /// <summary>What a rolling update has to respect in a set of members: the limit, and that the primary goes last.</summary>
 internal static class MemberUpdates
 {
+    /// <summary>A usual failover, during which the remaining members fail their readiness checks.</summary>
+    private static readonly TimeSpan RecoveryTime = TimeSpan.FromSeconds(30);
+
     /// <summary>Returns why the update may not stop this task yet. One that is not ready may go, since the update may repair it.</summary>
     public static MemberWait? FindUpdateWait(this MemberSet set, TaskRecord old, UpdatePolicy policy) =>
         old.IsReady ? set.FindWait([WorkQueue.SlotOf(old)], set.LimitOf(policy)) : null;
+
+    /// <summary>
+    /// A member may fail its readiness check only because others are down. If its stop would exceed the limit, returns until
+    /// when it may recover by itself: counted from its own failure, and from the last start of another member.
+    /// </summary>
+    public static ClusterTime? FindRecoveryEnd(this MemberSet set, ServiceRecord service, TaskRecord old)
+    {
+        int limit = set.LimitOf(UpdateFailureRules.PolicyOf(service));
+        if (old.IsReady || set.FindWait([WorkQueue.SlotOf(old)], limit) is null)
+        {
+            return null;
+        }
+
+        ClusterTime since = set
+            .Members.Where(static member => member.IsAvailable)
+            .Select(static member => member.Task.Status.Since)
+            .Aggregate(old.Status.UnreadySince, ClusterTime.Later);
+        return since + RecoveryTime + (service.Spec.Container.Readiness?.Interval ?? TimeSpan.Zero);
+    }
 
     /// <summary>Whether the update must not stop the old task yet, although its replacement is prepared.</summary>
     /// <param name="slots">All slots of the service.</param>

@@ -251,7 +251,8 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
             }
 
             // Another member may have failed while the new task was prepared.
-            if (isReplaced && !task.IsReady && MemberSet.Of(transaction, service)?.HoldsStop(service, _slots.Slots, old) == true)
+            if (isReplaced && !task.IsReady && MemberSet.Of(transaction, service) is { } members
+                && (members.HoldsStop(service, _slots.Slots, old) || AwaitsRecovery(members, service, old, context)))
             {
                 _blocked.Add(service.Id);
                 if (policy.Order == UpdateOrder.StartFirst) continue; // its next start would not wait
@@ -324,7 +325,7 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
             TaskRecord old = slot.Old ?? slot.Ended!;
             bool isWaitedFor = !TaskReplacement.HasNoPlace(old);
             if (isWaitedFor && free-- <= 0) return true;
-            if (members?.HoldsStart(service, _slots.Slots, old, begun) == true)
+            if (members is not null && (members.HoldsStart(service, _slots.Slots, old, begun) || AwaitsRecovery(members, service, old, context)))
             {
                 _blocked.Add(service.Id);
                 return true;
@@ -337,6 +338,13 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
             begun.Add(slot.Number);
         }
 
+        return true;
+    }
+
+    private bool AwaitsRecovery(MemberSet members, ServiceRecord service, TaskRecord old, ReconcileContext context)
+    {
+        if (members.FindRecoveryEnd(service, old) is not { } end || context.Now >= end) return false;
+        LookAgain(service.Id, end);
         return true;
     }
 

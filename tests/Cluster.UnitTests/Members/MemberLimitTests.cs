@@ -75,6 +75,42 @@ public sealed class MemberLimitTests
     }
 
     [Fact]
+    public void Members_that_are_not_ready_during_a_failover_are_not_replaced()
+    {
+        ServiceId db = _scene.Start("db", 3, MemberScene.WithData);
+        Control.SetState(_scene.Task(db, 3).NodeId, NodeState.Down);
+        _scene.Run(5);
+        Control.UpdateImage(db, "lab/web:2");
+        _scene.Run(60);
+
+        _scene.IsBroken = static _ => true;
+        _scene.Run(20);
+        _scene.IsBroken = static _ => false;
+        _scene.Run(60);
+
+        Assert.Empty(_scene.Stopped);
+    }
+
+    [Theory]
+    [InlineData(5, "db.1")]
+    [InlineData(900, "db.1 db.2")]
+    public void A_member_gets_time_to_follow_the_one_that_the_update_has_repaired(int secondsToFollow, string stopped)
+    {
+        ServiceId db = _scene.Start("db", 3, MemberScene.WithData);
+        TaskId[] broken = [_scene.Task(db, 1).Id, _scene.Task(db, 2).Id];
+        Control.SetState(_scene.Task(db, 3).NodeId, NodeState.Down);
+        _scene.IsBroken = task => broken.Contains(task.Id);
+        _scene.Run(60);
+
+        Control.UpdateImage(db, "lab/web:2");
+        _scene.Run(15 + secondsToFollow);
+        _scene.IsBroken = static _ => false;
+        _scene.Run(60);
+
+        Assert.Equal(stopped, string.Join(' ', _scene.Stopped));
+    }
+
+    [Fact]
     public void A_member_that_fails_while_the_replacement_is_prepared_stops_the_update()
     {
         ServiceId db = _scene.Start("db", 3, MemberScene.WithData);

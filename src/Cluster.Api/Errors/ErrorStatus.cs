@@ -34,9 +34,12 @@ public static class ErrorStatus
 /// <summary>Describes a failed call to the user, using the server's own message if there is one.</summary>
 public static class RpcErrorText
 {
+    /// <summary>Has the same status as a missing leader, although the manager has responded.</summary>
+    public const string NodeLost = "the connection to the node was lost during the command: it may still be running";
+
     public static string Of(RpcException e) => e.StatusCode switch
     {
-        StatusCode.Unavailable when IsFromContainerd(e) => Detail(e),
+        StatusCode.Unavailable when IsFromContainerd(e) || e.Status.Detail == NodeLost => Detail(e),
         StatusCode.Unavailable => $"the cluster does not respond: {Detail(e)}; it may have no leader at the moment, try again",
         StatusCode.DeadlineExceeded => "the cluster did not respond in time; the request may still take effect: check before trying again",
         StatusCode.Unimplemented when e.Status.Detail.Length == 0 => "the daemon does not support this command: is it an older version?",

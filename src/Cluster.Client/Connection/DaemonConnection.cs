@@ -263,7 +263,8 @@ internal sealed class DaemonConnection : ClusterConnection
         }
         catch (Exception e) when (e is SocketException or ArgumentException)
         {
-            return _context.IsDaemonInstalled()
+            // A backup job has the daemon's socket, but not its program.
+            return _context.IsDaemonInstalled() || File.Exists(_socket)
                 ? new DaemonNotRunningException(_socket)
                 : new CliException($"this machine is not a node (it has no clusterd): {WayElsewhere()}");
         }

@@ -63,6 +63,14 @@ internal static class CloneChecks
     /// <summary>Whatever has the clone's prefix or label later is its own, because nothing has them now.</summary>
     private static ClusterError? Name(StoreView view, string name)
     {
+        if (view.FindStackByName(name) is { CloneInfo.IsStarted: false, Lock: not null })
+        {
+            return ClusterError.AlreadyExists(
+                $"stack {name} already exists as an incomplete clone. If its command has ended, the managers remove it "
+                    + "within a minute: try again then, or give the clone another name"
+            );
+        }
+
         bool hasMembers = StackMembers.NetworksOf(view, name).Any() || StackMembers.SecretsOf(view, name).Any();
         if (hasMembers || view.FindStackByName(name) is not null)
         {

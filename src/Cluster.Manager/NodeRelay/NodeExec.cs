@@ -1,3 +1,4 @@
+using Cluster.Api.Errors;
 using Cluster.Api.V1;
 using Cluster.Manager.Api;
 using Cluster.Manager.EventLoop;
@@ -126,8 +127,7 @@ internal sealed class NodeExec(
                 if (next.HasExitCode || next.Error.Length > 0) return;
             }
 
-            throw new RpcException(new Status(StatusCode.Unavailable,
-                "the connection to the node was lost during the command: it may still be running"));
+            throw new RpcException(new Status(StatusCode.Unavailable, RpcErrorText.NodeLost));
         }
         finally
         {

@@ -287,6 +287,29 @@ public sealed class OtherCommandTests : IAsyncLifetime
         Assert.Equal(1, result.Error.Count(c => c == '\n'));
     }
 
+    [Fact]
+    public async Task A_socket_without_a_listener_means_a_stopped_daemon_also_in_a_backup_job()
+    {
+        string socket = Path.GetTempFileName();
+        try
+        {
+            using StringWriter output = new(), error = new();
+            CliContext context = new()
+            {
+                RawOutput = output,
+                RawError = error,
+                Environment = name => name == "CLUSTER_SOCKET" ? socket : null,
+                IsDaemonInstalled = static () => false,
+            };
+            Assert.Equal(1, await CliProgram.RunAsync(["node", "ls"], context, CancellationToken.None));
+            Assert.StartsWith("cluster: clusterd is not running on this machine", error.ToString(), StringComparison.Ordinal);
+        }
+        finally
+        {
+            File.Delete(socket);
+        }
+    }
+
     [Theory]
     [InlineData(false, "'cluster context create NAME --identity FILE' gives access to a remote cluster")]
     [InlineData(true, "'cluster context use shop' selects a remote cluster")]

@@ -4,6 +4,7 @@ using Cluster.Rpc;
 using Cluster.UnitTests.Manager;
 using Cluster.UnitTests.Node.Lifecycle;
 using Cluster.UnitTests.Scopes;
+using Google.Protobuf;
 using Grpc.Core;
 using Xunit;
 using static Cluster.Api.V1.Clones;
@@ -150,6 +151,48 @@ public sealed class StackOperationTests : IAsyncLifetime
             Own,
             Assert.Single((await Client.ListStacksAsync(new())).Stacks, static row => !row.Stack.Removing).Stack.Name
         );
+    }
+
+    [Fact]
+    public async Task The_name_of_an_incomplete_clone_is_refused_with_what_becomes_of_it()
+    {
+        TaskCompletionSource begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource mayEnd = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        Worker.Before = (request, ct) =>
+            request.Action == VolumeAction.Clone && begun.TrySetResult()
+                ? mayEnd.Task.WaitAsync(ct)
+                : Task.CompletedTask;
+        Task first = CloneAsync("staging-copy");
+        await begun.Task.WaitAsync(TimeSpan.FromMinutes(1));
+
+        await AssertDeniedAsync(CloneAsync("staging-copy"), "the managers remove it", StatusCode.AlreadyExists);
+
+        mayEnd.SetResult();
+        await first;
+    }
+
+    [Fact]
+    public async Task An_operator_cannot_make_a_node_wait_for_a_shared_pause()
+    {
+        using AsyncDuplexStreamingCall<Cluster.Api.V1.ExecInput, ExecOutput> call = new VolumeData.VolumeDataClient(
+            _channel
+        ).RunOnVolume();
+        VolumeRequest take = new()
+        {
+            Action = VolumeAction.Take,
+            Volume = "staging_a",
+            Snapshot = "held",
+            SharesPause = true,
+        };
+        await call.RequestStream.WriteAsync(
+            new()
+            {
+                Start = new() { NodeId = "w1", VolumeRequest = take.ToByteString() },
+            }
+        );
+
+        await AssertDeniedAsync(call.ResponseStream.MoveNext(), "shares_pause");
+        Assert.Empty(Worker.Saved);
     }
 
     [Fact]

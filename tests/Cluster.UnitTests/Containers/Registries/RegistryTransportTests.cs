@@ -77,6 +77,13 @@ public sealed class RegistryTransportTests
         Assert.Equal("pull an image: containerd: bad gzip (Unknown)", text);
     }
 
+    [Fact]
+    public void A_lost_node_does_not_blame_the_leader() =>
+        Assert.Equal(
+            RpcErrorText.NodeLost,
+            RpcErrorText.Of(new RpcException(new(StatusCode.Unavailable, RpcErrorText.NodeLost)))
+        );
+
     [Theory]
     [InlineData("", "https://example.org", false)]
     [InlineData("", "https://localhost:5000", true)]

@@ -20,12 +20,12 @@ services:
     configs:
       - {source: cluster.conf, target: /etc/rabbitmq/conf.d/20-cluster.conf}
     volumes: ["data:/var/lib/rabbitmq"]
-    # After a partition, RabbitMQ restarts inside its container, and that can hang.
+    # RabbitMQ can hang when it starts during a network fault, and when it restarts inside its container after a partition.
     healthcheck:
       test: echo 'rabbit:is_booted().' | erl_call -sname rabbit -R -e | grep -q 'ok, true'
       interval: 10s
       retries: 9
-      start_period: 30m
+      start_period: 5m # as long as it waits for its peers; raise it if large queues take longer to load
     # It serves clients, and none of its queue replicas is recovering, receiving a snapshot or looking for a leader.
     # rabbitmqctl would start an Erlang VM for each check.
     x-cluster-readiness:

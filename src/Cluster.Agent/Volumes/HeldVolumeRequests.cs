@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Cluster.Agent.Runtime;
 using Cluster.Agent.Standalone;
 using Cluster.Api.V1;
@@ -11,6 +12,7 @@ namespace Cluster.Agent.Volumes;
 /// Serves the requests whose effect lasts as long as their client does. A client that is killed, suspended or cut off
 /// therefore leaves neither a partial restore nor a stopped service behind.
 /// </summary>
+[SuppressMessage("Design", "CA1001", Justification = "The semaphore never creates a wait handle.")]
 internal sealed class HeldVolumeRequests(IVolumeFiles files, StandaloneContainers? containers, TimeProvider time)
 {
     /// <summary>Managers accept 1 MiB from a node in one message.</summary>

@@ -172,7 +172,9 @@ internal sealed class GroupCapture(
                 Try(member, () => member.Capture.Pass(Writers.Frozen, limit));
             }
 
+#pragma warning disable VSTHRD002 // the pause has a thread of its own, and ends when this method returns
             _resumedEarly = Task.WaitAny([allPaused], (int)LongestWait.TotalMilliseconds, limit) < 0;
+#pragma warning restore VSTHRD002
         }
     }
 

@@ -193,7 +193,7 @@ internal static class FieldTable
             ["VolumeRequest"] = new(
                 "action volume snapshot new_volume keep_as path with_size volume_id primary_node_id repair "
                     + "clone_id size_limit places",
-                denied: "bases size_bytes sync_mark stage identity labels is_file new_volumes only_existence"
+                denied: "bases size_bytes sync_mark stage identity labels is_file new_volumes only_existence shares_pause"
             ),
             ["CreateCsiVolumeRequest"] = new("request_id spec"),
             ["GetCsiVolumeRequest"] = new("volume"),

@@ -32,7 +32,11 @@ internal static class VolumeRules
         }
 
         // A second claim of the same service gives the same problem, and is dropped.
-        foreach (VolumeClaim claim in situation.View.VolumeClaims.Where(static claim => claim.MissingOn.Length > 0))
+        foreach (
+            VolumeClaim claim in situation.View.VolumeClaims.Where(claim =>
+                MissingDataMonitor.IsMissing(situation.View, claim)
+            )
+        )
         {
             yield return FindMissingData(situation.View, claim);
         }

@@ -1,8 +1,8 @@
 namespace Cluster.Control.Volumes;
 
 /// <summary>
-/// Marks the claims whose data is missing, for events and metrics. No decision depends on the mark. A finding counts
-/// only when two scans agree, because a node reports a volume a moment after it has got it. One owner calls it on the
+/// Marks the claims whose data is missing, for events, metrics and problems. No decision depends on the mark. A finding
+/// counts only when two scans agree, because a node reports a volume a moment after it has got it. One owner calls it on the
 /// leader's event loop.
 /// </summary>
 internal sealed class MissingDataMonitor
@@ -48,11 +48,21 @@ internal sealed class MissingDataMonitor
         }
     }
 
+    /// <summary>Whether the mark still holds. It is removed up to two scans after the data is back.</summary>
+    public static bool IsMissing(StoreView view, VolumeClaim claim) =>
+        claim.MissingOn.Length > 0 && MarkOf(view, claim).Length > 0;
+
     private static string MarkOf(StoreView view, VolumeClaim claim)
     {
         // Nobody waits for the data of a removed service, and a backup job only borrows that of another service.
         ServiceRecord? service = view.FindServiceByName(claim.Key.Service);
         if (service is null || BackupJob.Of(service.Spec.Labels) is not null)
+        {
+            return claim.MissingOn;
+        }
+
+        // A restore holds all tasks until it has brought their data.
+        if (view.Cluster?.Spec.Restore is { HasData: false })
         {
             return claim.MissingOn;
         }

@@ -30,7 +30,7 @@ public sealed record VolumeClaim(VolumeClaimKey Key, NodeId NodeId, ClusterTime 
 
     /// <summary>
     /// The name of the node that should have the data and does not, or empty. It follows the nodes' reports with a delay,
-    /// and serves only events and metrics. Stored from <see cref="FeatureLevels.Third"/> on.
+    /// and serves only events, metrics and problems. Stored from <see cref="FeatureLevels.Third"/> on.
     /// </summary>
     public string MissingOn { get; init; } = "";
 }

@@ -3,6 +3,7 @@ using Cluster.Control.Volumes;
 using Cluster.Manager.Api;
 using Cluster.Manager.Metrics;
 using Cluster.Metrics;
+using Cluster.Model.Backups;
 using Cluster.Model.Volumes;
 using Cluster.Store;
 using Cluster.Store.Replication;
@@ -67,6 +68,33 @@ public sealed class MissingDataMonitorTests
         Scan(times: 3);
         Assert.Empty(_events);
     }
+
+    [Fact]
+    public void Data_that_is_back_is_no_problem_before_the_next_scan()
+    {
+        _scene.Report(_scene.A);
+        Scan(times: 2);
+        Assert.True(MissingDataMonitor.IsMissing(_scene.Control.State, _scene.Claim));
+
+        _scene.Report(_scene.A, Live(First));
+        Assert.False(MissingDataMonitor.IsMissing(_scene.Control.State, _scene.Claim));
+    }
+
+    [Fact]
+    public void Reports_only_the_data_that_a_restore_has_not_brought_in_the_end()
+    {
+        SetRestore(new("abc"));
+        _scene.Report(_scene.A);
+        Scan(times: 5);
+        Assert.Empty(_events);
+
+        SetRestore(new("abc") { HasData = true });
+        Scan(times: 2);
+        Assert.Equal([Missing], _events);
+    }
+
+    private void SetRestore(PendingRestore restore) =>
+        _scene.Control.Change(tx => tx.Put(tx.Cluster! with { Spec = tx.Cluster.Spec with { Restore = restore } }));
 
     private void Scan(int times)
     {

@@ -47,12 +47,16 @@ internal sealed class RunFollower(DaemonConnection daemon, CliContext context, s
     /// <summary>Returns the newest task of the job's run, and says why it waits.</summary>
     private async Task<TaskRecord?> FindTaskAsync(ServiceRecord job, CancellationToken ct)
     {
-        List<TaskRecord> tasks = await daemon.ListTasksAsync(job.Id.ToString(), "", ct);
+        List<TaskRecord> tasks = await Outages.RetryAsync(
+            () => daemon.ListTasksAsync(job.Id.ToString(), "", ct),
+            daemon.Clock,
+            ct
+        );
         TaskRecord? task = tasks.Where(job.Job!.Includes).MaxBy(static one => one.Meta.CreatedVersion);
         if (task is null)
         {
             // This fails if the schedule was removed.
-            await daemon.GetServiceAsync(job.Id.ToString(), ct);
+            await ReadAgainAsync(job, ct);
         }
         else if (task.Status is { State: < TaskState.Running, Error.Length: > 0 } && task.Status.Error != _told)
         {
@@ -62,6 +66,11 @@ internal sealed class RunFollower(DaemonConnection daemon, CliContext context, s
 
         return task;
     }
+
+    private async Task<ServiceRecord> ReadAgainAsync(ServiceRecord job, CancellationToken ct) =>
+        (
+            await Outages.RetryAsync(() => daemon.GetServiceAsync(job.Id.ToString(), ct), daemon.Clock, ct)
+        ).Service.ToModel();
 
     /// <summary>Prints the task's output, and returns its error message if it has one.</summary>
     private async Task<string?> PrintAsync(TaskRecord task, CancellationToken ct)
@@ -94,7 +103,7 @@ internal sealed class RunFollower(DaemonConnection daemon, CliContext context, s
     {
         while (true)
         {
-            ServiceRecord now = (await daemon.GetServiceAsync(job.Id.ToString(), ct)).Service.ToModel();
+            ServiceRecord now = await ReadAgainAsync(job, ct);
             JobRun? run = now.Job?.Runs.FirstOrDefault(one => one.Run == job.Job?.Run);
             if (run?.State != JobRunState.Running)
             {

@@ -8,7 +8,6 @@ namespace Cluster.Cli.Stacks;
 internal static class StackPolling
 {
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(250);
-    private static readonly TimeSpan MaxOutage = TimeSpan.FromMinutes(1);
 
     /// <summary>Reads the stack until <paramref name="find"/> returns a result.</summary>
     /// <exception cref="CliException">The stack was removed.</exception>
@@ -21,29 +20,27 @@ internal static class StackPolling
         where T : class
     {
         string removed = $"stack {stack.Name} was removed in the meantime";
-        long heard = daemon.Clock.GetTimestamp();
         while (true)
+        {
+            if (await Outages.RetryAsync(ReadAsync, daemon.Clock, ct) is { } result)
+            {
+                return result;
+            }
+
+            await Task.Delay(Period, daemon.Clock, ct);
+        }
+
+        async Task<T?> ReadAsync()
         {
             try
             {
                 StackRecord now = (await daemon.GetStackAsync(stack.Id.ToString(), ct)).ToModel();
-                if (await find(now.Removing ? throw new CliException(removed) : now) is { } result)
-                {
-                    return result;
-                }
-
-                heard = daemon.Clock.GetTimestamp();
+                return await find(now.Removing ? throw new CliException(removed) : now);
             }
             catch (RpcException e) when (e.StatusCode == StatusCode.NotFound)
             {
                 throw new CliException(removed);
             }
-            catch (Exception e) when (IsOutage(e) && daemon.Clock.GetElapsedTime(heard) < MaxOutage)
-            {
-                // The next leader continues from the stored state.
-            }
-
-            await Task.Delay(Period, daemon.Clock, ct);
         }
     }
 
@@ -64,9 +61,4 @@ internal static class StackPolling
         return history.FirstOrDefault(one => one.Key.Number == revision)?.Release
             ?? throw new CliException($"revision {revision} is no longer in the history of stack {stack.Name}");
     }
-
-    private static bool IsOutage(Exception e) =>
-        e
-            is DaemonNotRunningException
-                or RpcException { StatusCode: StatusCode.Unavailable or StatusCode.DeadlineExceeded };
 }

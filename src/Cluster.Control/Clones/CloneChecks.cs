@@ -66,8 +66,8 @@ internal static class CloneChecks
         if (view.FindStackByName(name) is { CloneInfo.IsStarted: false, Lock: not null })
         {
             return ClusterError.AlreadyExists(
-                $"stack {name} already exists as an incomplete clone. If its command has ended, the managers remove it "
-                    + "within a minute: try again then, or give the clone another name"
+                $"stack {name} already exists as an incomplete clone. If its command has ended, the managers still complete "
+                    + $"it, or remove it after a change of leader: see 'cluster explain {name}', or use another name"
             );
         }
 

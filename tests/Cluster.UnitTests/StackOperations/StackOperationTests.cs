@@ -165,7 +165,7 @@ public sealed class StackOperationTests : IAsyncLifetime
         Task first = CloneAsync("staging-copy");
         await begun.Task.WaitAsync(TimeSpan.FromMinutes(1));
 
-        await AssertDeniedAsync(CloneAsync("staging-copy"), "the managers remove it", StatusCode.AlreadyExists);
+        await AssertDeniedAsync(CloneAsync("staging-copy"), "still complete it", StatusCode.AlreadyExists);
 
         mayEnd.SetResult();
         await first;

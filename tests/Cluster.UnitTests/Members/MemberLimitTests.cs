@@ -125,6 +125,24 @@ public sealed class MemberLimitTests
         Assert.Equal(UpdateState.Updating, _scene.Service(db).Update!.State);
     }
 
+    [Fact]
+    public void An_update_that_loses_the_node_of_its_current_step_names_it_and_stops_no_other_member()
+    {
+        ServiceId db = _scene.Start("db", 3, MemberScene.WithData);
+        NodeId lost = _scene.Task(db, 1).NodeId;
+        Control.UpdateImage(db, "lab/web:2");
+        Control.Settle();
+
+        Control.SetState(lost, NodeState.Down);
+        _scene.Run(60);
+        Assert.Contains("w1 is down", _scene.Task(db, 1).Status.Error, StringComparison.Ordinal);
+        _scene.Run(900);
+
+        Assert.Empty(_scene.Stopped);
+        Assert.Equal(UpdateState.Paused, _scene.Service(db).Update!.State);
+        Assert.Contains("w1 is down", _scene.Service(db).Update!.Message, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(2, 0, 3)]
     [InlineData(0, 0, 0)]

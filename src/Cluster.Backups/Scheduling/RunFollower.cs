@@ -1,7 +1,5 @@
-using Cluster.Backups.Volumes;
 using Cluster.Model.Objects;
 using Cluster.Model.States;
-using Grpc.Core;
 
 namespace Cluster.Backups.Scheduling;
 
@@ -11,8 +9,6 @@ namespace Cluster.Backups.Scheduling;
 /// <param name="noun">What messages call a run.</param>
 internal sealed class RunFollower(DaemonConnection daemon, CliContext context, string noun)
 {
-    private const string ErrorPrefix = "cluster: ";
-
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(250);
 
     private string _told = "";
@@ -36,11 +32,17 @@ internal sealed class RunFollower(DaemonConnection daemon, CliContext context, s
             await Task.Delay(PollPeriod, context.Time, ct);
         }
 
-        string? error = task.Status.State == TaskState.Rejected ? null : await PrintAsync(task, ct);
+        RunOutput output = new(daemon, context, task);
+        if (task.Status.State != TaskState.Rejected)
+        {
+            await output.FollowAsync(ct);
+        }
+
         JobRun? run = await WaitForEndAsync(job, ct);
+        await output.CatchUpAsync(ct);
         if (run?.State != JobRunState.Completed)
         {
-            throw new CliException(error ?? $"the {noun} failed: {run?.Message}");
+            throw new CliException(output.Error ?? $"the {noun} failed: {run?.Message}");
         }
     }
 
@@ -71,33 +73,6 @@ internal sealed class RunFollower(DaemonConnection daemon, CliContext context, s
         (
             await Outages.RetryAsync(() => daemon.GetServiceAsync(job.Id.ToString(), ct), daemon.Clock, ct)
         ).Service.ToModel();
-
-    /// <summary>Prints the task's output, and returns its error message if it has one.</summary>
-    private async Task<string?> PrintAsync(TaskRecord task, CancellationToken ct)
-    {
-        string? error = null;
-        try
-        {
-            await new JobRunner(daemon, context).ReadLogAsync(task, tail: -1, context.Output.WriteLine, TakeError, ct);
-        }
-        catch (RpcException) when (!ct.IsCancellationRequested)
-        {
-            // The job's history tells the result.
-        }
-
-        return error;
-
-        void TakeError(string line)
-        {
-            if (line.StartsWith(ErrorPrefix, StringComparison.Ordinal))
-            {
-                error = line[ErrorPrefix.Length..];
-                return;
-            }
-
-            context.Error.WriteLine(line);
-        }
-    }
 
     private async Task<JobRun?> WaitForEndAsync(ServiceRecord job, CancellationToken ct)
     {

@@ -67,7 +67,7 @@ internal static class CloneChecks
         {
             return ClusterError.AlreadyExists(
                 $"stack {name} already exists as an incomplete clone. If its command has ended, the managers still complete "
-                    + $"it, or remove it after a change of leader: see 'cluster explain {name}', or use another name"
+                    + $"it, or they remove it if the leader changes: see 'cluster explain {name}', or use another name"
             );
         }
 

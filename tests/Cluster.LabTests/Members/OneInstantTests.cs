@@ -80,7 +80,7 @@ public sealed class OneInstantTests(ITestOutputHelper output)
     public async Task A_clone_a_backup_and_a_stack_snapshot_have_all_members_at_one_instant()
     {
         using CancellationTokenSource limit = new(TimeSpan.FromMinutes(20), TimeProvider.System);
-        Lab lab = DisposableLab.Create("instant", managers: 1, workers: 1);
+        Lab lab = DisposableLab.Create("pair", managers: 1, workers: 1);
         await lab.UseAsync(output, () => RunAsync(lab, limit.Token), limit.Token);
     }
 

@@ -40,8 +40,9 @@ public sealed partial class RaftCore
     {
         if (_role == RaftRole.Leader)
         {
-            if (_progress.TryGetValue(member, out var progress) && progress.State == Replication.MemberState.Replicate)
-                progress.BecomeProbe();
+            if (!_progress.TryGetValue(member, out var progress)) return;
+            progress.ConnectionBroke();
+            if (progress.State == Replication.MemberState.Replicate) progress.BecomeProbe();
         }
         else if (member == _leader && MayCampaign)
         {

@@ -20,11 +20,14 @@ internal sealed class MemberProgress(RaftOptions options, ulong next)
     public bool IsActive { get; set; }
 
     /// <summary>
-    /// The member has responded to this leader. Until then, <see cref="IsActive"/> is only a grace period.
+    /// The member has responded to this leader, and its connection has not broken since. Otherwise
+    /// <see cref="IsActive"/> is only a grace period.
     /// </summary>
     public bool HasAnswered { get; private set; }
 
     public void Answered() => (IsActive, HasAnswered) = (true, true);
+
+    public void ConnectionBroke() => HasAnswered = false;
 
     public ulong AcknowledgedRound { get; set; }
 

@@ -200,6 +200,23 @@ public sealed class RaftElectionTests
     }
 
     [Fact]
+    public void A_member_is_not_reported_as_active_between_a_broken_stream_and_its_next_response()
+    {
+        RaftGroup group = new(3);
+        group.Elect(1);
+        Assert.True(IsActive());
+
+        group[1].ReportUnreachable(RaftGroup.Id(3));
+        Assert.False(IsActive());
+
+        group.Propose(1, "a");
+        group.Deliver();
+        Assert.True(IsActive());
+
+        bool IsActive() => group[1].DescribeStatus().Members.Single(static member => member.Id == RaftGroup.Id(3)).IsActive;
+    }
+
+    [Fact]
     public void Leadership_is_handed_over()
     {
         var group = new RaftGroup(3);

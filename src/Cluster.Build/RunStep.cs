@@ -15,6 +15,9 @@ internal sealed class RunStep(
     /// <summary>The image name that users see in container listings.</summary>
     private const string Name = "build";
 
+    /// <summary>Where CPUs are contended, a step gets a sixteenth of a task's share.</summary>
+    private const int CpuShares = 64;
+
     /// <summary>The network of one step. A Dockerfile gets the node's network only if the client allows it.</summary>
     public static NetworkMode NetworkOf(Instruction run, BuildRequest request)
     {
@@ -65,7 +68,10 @@ internal sealed class RunStep(
                 HealthCheck = new HealthCheck { Test = ["NONE"] },
                 Mounts = made.Mounts.Concat(SharedMemoryOf(build.Request)).ToValueList(),
                 Hosts = build.Request.Hosts,
+                Labels = Labels.Empty.With(ContainerPlan.BuildLabel, build.Request.Names.FirstOrDefault() ?? "an image"),
+                OomScoreAdj = ContainerSpec.ExpendableOomScore,
             },
+            Resources = new ResourceRequirements { Cgroup = new CgroupLimits { CpuShares = CpuShares } },
             Network = network,
             Networks = hasOwnNetwork ? [new NetworkAttachment(build.Request.NetworkName, default, [])] : [],
             IsAttached = true,

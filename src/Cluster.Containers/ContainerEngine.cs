@@ -96,6 +96,7 @@ public sealed class ContainerEngine : IDisposable
         SecretsTmpfs secrets = new(_paths.Secrets);
         TaskCalls tasks = new(_client, timeProvider);
         Cgroups cgroups = new(options.Namespace, host.IsCgroupV2);
+        Guard = new Pressure.NodeGuard(cgroups, timeProvider, loggers.CreateLogger<Pressure.NodeGuard>());
         TaskInventory inventory = new(_client, tasks, _volumes, files, _logs);
         TaskSnapshots snapshots = new(_client, _images, new SnapshotRepair(loggers.CreateLogger<SnapshotRepair>()));
         TaskVolumes anonymous = new(_volumes, new VolumeOrigins(_paths.Volumes), timeProvider);
@@ -112,7 +113,10 @@ public sealed class ContainerEngine : IDisposable
             loggers.CreateLogger<AppArmor>());
         ContainerMaker maker = new(
             _paths, _client, _images, snapshots, _mounts, files, secrets, _logs, _forwarders, _streams, cgroups, host, _strays,
-            _supervisor.Upgrades, _appArmor, timeProvider, loggers.CreateLogger<ContainerMaker>());
+            _supervisor.Upgrades, _appArmor, timeProvider, loggers.CreateLogger<ContainerMaker>())
+        {
+            Guard = Guard,
+        };
         int parallelStarts = options.ParallelStarts > 0 ? options.ParallelStarts : 2 * Environment.ProcessorCount;
         _checker = new HealthCheckRunner(_client, tasks, files, cgroups, _appArmor, parallelStarts, timeProvider);
         CommandRunner commands = new(_client, tasks, files, cgroups, _appArmor, timeProvider);
@@ -123,6 +127,7 @@ public sealed class ContainerEngine : IDisposable
             loggers.CreateLogger<ContainerdRuntime>())
         {
             RetainedLogs = _retainedLogs,
+            Guard = Guard,
         };
         Logs = new LogStore(_logs, _retainedLogs, _runtime.CatchUpAsync, timeProvider);
         _cleaner = new NamespaceCleaner(_paths, _client, _runtime, inventory, cgroups);
@@ -139,6 +144,8 @@ public sealed class ContainerEngine : IDisposable
 
     /// <summary>Checks the kernel, the disks, containerd and runc.</summary>
     public Agent.Doctor.IHostChecks Checks { get; }
+
+    public Pressure.NodeGuard Guard { get; }
 
     /// <summary>The cgroup controllers that this machine lacks.</summary>
     public ValueList<string> MissingControllers => Parts.Host.MissingControllers;
@@ -173,6 +180,9 @@ public sealed class ContainerEngine : IDisposable
     internal OutputRescue Rescue => _rescue;
 
     internal ImageGarbageCollector Sweeper { get; }
+
+    /// <summary>Returns the CDI devices that tasks can reserve by count.</summary>
+    public static ValueList<GenericResource> FindDevices() => Devices.DeviceInterface.OfNode.List();
 
     /// <summary>Completes as soon as containerd answers.</summary>
     public Task WaitReadyAsync(CancellationToken ct) => _supervisor.WaitReadyAsync(ct);
@@ -221,7 +231,7 @@ public sealed class ContainerEngine : IDisposable
         Task[] parts =
         [
             _supervisor.RunAsync(ending.Token), KeepLogsAsync(ending.Token), _strays.RunAsync(ending.Token), _rescue.RunAsync(ending.Token),
-            Sweeper.RunAsync(ending.Token), _retainedLogs.RunAsync(ending.Token),
+            Sweeper.RunAsync(ending.Token), _retainedLogs.RunAsync(ending.Token), Guard.RunAsync(ending.Token),
         ];
         await Task.WhenAny(parts);
         await ending.CancelAsync();

@@ -30,7 +30,7 @@ public static class HostConfigJson
         Privileges privileges = container.Privileges;
         Resources limits = spec.Resources.Limits;
         ILookup<string, Mount> mounts = MountsOf(spec);
-        return new JsonObject
+        JsonObject json = new()
         {
             [Binds] = JsonText.Of(mounts[Binds].Select(mount => SentTextOf(spec, mount) ?? TextOf(mount))),
             [Mounts] = new JsonArray([.. mounts[Mounts].Select(TemplateJson.MountOf)]),
@@ -49,17 +49,6 @@ public static class HostConfigJson
             ["MemorySwappiness"] = null,
             ["NanoCpus"] = limits.NanoCpus,
             ["PidsLimit"] = spec.Resources.PidsLimit,
-            ["CpuShares"] = spec.Cgroup.CpuShares,
-            ["CpuPeriod"] = spec.Cgroup.CpuPeriod,
-            ["CpuQuota"] = spec.Cgroup.CpuQuota,
-            ["CpusetCpus"] = spec.Cgroup.Cpus,
-            ["CpusetMems"] = spec.Cgroup.MemoryNodes,
-            ["BlkioWeight"] = spec.Cgroup.IoWeight,
-            ["BlkioWeightDevice"] = RatesOf(spec, DeviceRateKind.Weight),
-            ["BlkioDeviceReadBps"] = RatesOf(spec, DeviceRateKind.ReadBytes),
-            ["BlkioDeviceWriteBps"] = RatesOf(spec, DeviceRateKind.WriteBytes),
-            ["BlkioDeviceReadIOps"] = RatesOf(spec, DeviceRateKind.ReadOperations),
-            ["BlkioDeviceWriteIOps"] = RatesOf(spec, DeviceRateKind.WriteOperations),
             ["Ulimits"] = TemplateJson.UlimitsOf(container),
             ["OomScoreAdj"] = container.OomScoreAdj,
             ["Privileged"] = privileges.HasAll,
@@ -89,6 +78,8 @@ public static class HostConfigJson
                 ["Config"] = JsonText.Of((spec.LogDriver?.Options ?? Labels.Empty).Items),
             },
         };
+        CgroupJson.AddStorageOptions(json, spec.Resources.LayerBytes);
+        return CgroupJson.AddTo(json, spec.Resources.Cgroup);
     }
 
     public static string NetworkModeOf(StandaloneSpec spec) => spec.NetworkOf.Length > 0 ? OtherContainer + spec.NetworkOf
@@ -136,10 +127,6 @@ public static class HostConfigJson
         { Source: "" } => Volumes,
         _ => Binds,
     });
-
-    private static JsonArray RatesOf(StandaloneSpec spec, DeviceRateKind kind) => new([.. spec.Cgroup.DeviceRates
-        .Where(rate => rate.Kind == kind)
-        .Select(rate => (JsonNode)new JsonObject { ["Path"] = rate.Device, [kind == DeviceRateKind.Weight ? "Weight" : "Rate"] = rate.Rate })]);
 
     private static string TextOf(Mount mount)
     {

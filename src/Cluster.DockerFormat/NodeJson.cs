@@ -46,7 +46,9 @@ public static class NodeJson
                 ["ClockSkew"] = GoDuration.Format(node.Status.ClockSkew),
             },
         };
-        GenericResourceJson.AddTo((JsonObject)json["Description"]!["Resources"]!, node.Description.Generic);
+        GenericResourceJson.AddTo((JsonObject)json["Description"]!["Resources"]!, [.. node.Description.Generic, .. node.Description.Devices]);
+        if (!node.Description.Pressure.IsEmpty)
+            json["Status"]!["Pressure"] = JsonText.Of(node.Description.Pressure.Select(static one => KeyValuePair.Create(one.Resource, one.Cause)));
         if (node.IsObstructed) json["Status"]!["Message"] = $"cannot start tasks: {node.Description.TaskObstacle}";
         if (!node.Description.MissingControllers.IsEmpty)
             json["Description"]!["MissingCgroupControllers"] = JsonText.Of(node.Description.MissingControllers);

@@ -147,6 +147,7 @@ public static class ServiceJson
             json["Preferences"] = new JsonArray(
                 [.. placement.SpreadOver.Select(key => new JsonObject { ["Spread"] = new JsonObject { ["SpreadDescriptor"] = key } })]);
         if (placement.MaxReplicasPerNode > 0) json["MaxReplicas"] = placement.MaxReplicasPerNode;
+        if (placement.Priority != 0) json["Priority"] = placement.Priority;
         if (!placement.Platforms.IsEmpty)
             json["Platforms"] = new JsonArray([.. placement.Platforms.Select(
                 platform => new JsonObject { ["Architecture"] = platform.Architecture, ["OS"] = platform.Os })]);

@@ -27,6 +27,8 @@ public static class TemplateJson
         };
         GenericResourceJson.AddTo((JsonObject)json["Resources"]!["Reservations"]!, resources.Generic);
         if (resources.SwapBytes is { } swap) json["Resources"]!["SwapBytes"] = swap;
+        if (resources.Cgroup != CgroupLimits.None) json["Resources"]!["Cgroup"] = CgroupJson.Of(resources.Cgroup);
+        CgroupJson.AddStorageOptions((JsonObject)json["Resources"]!, resources.LayerBytes);
         if (logDriver is not null)
             json["LogDriver"] = new JsonObject { ["Name"] = logDriver.Name, ["Options"] = JsonText.Of(logDriver.Options.Items) };
         return json;

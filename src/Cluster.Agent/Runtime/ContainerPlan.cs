@@ -5,6 +5,9 @@ namespace Cluster.Agent.Runtime;
 /// <summary>Describes a container to create, with templates expanded and the network attached.</summary>
 public sealed record ContainerPlan
 {
+    /// <summary>The label of a build step's container. Its value names what is being built.</summary>
+    public const string BuildLabel = "cluster.build-of";
+
     public required TaskId TaskId { get; init; }
 
     public required ServiceId ServiceId { get; init; }
@@ -30,8 +33,6 @@ public sealed record ContainerPlan
 
     /// <summary>Further devices that the container may use, as <see cref="Model.Parsing.DeviceRule"/> reads them.</summary>
     public ValueList<string> DeviceRules { get; init; } = [];
-
-    public CgroupLimits Cgroup { get; init; } = CgroupLimits.None;
 
     /// <summary>
     /// Mounts shared from other containers on this machine, as returned by <see cref="ILocalRuntime.ReadMountsAsync"/>.

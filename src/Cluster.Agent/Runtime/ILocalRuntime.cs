@@ -15,7 +15,7 @@ public interface ILocalRuntime : IContainerRuntime
     Task ResumeAsync(TaskId taskId, CancellationToken ct);
 
     /// <summary>Changes the limits of a running container.</summary>
-    Task LimitAsync(TaskId taskId, ResourceRequirements resources, CgroupLimits cgroup, CancellationToken ct);
+    Task LimitAsync(TaskId taskId, ResourceRequirements resources, CancellationToken ct);
 
     /// <summary>Returns the ports that an image exposes, such as <c>80/tcp</c>.</summary>
     Task<ValueList<string>> ReadPortsAsync(string image, CancellationToken ct);

@@ -3,7 +3,11 @@ namespace Cluster.Agent.Runtime;
 /// <summary>How a container ended.</summary>
 /// <param name="OutOfMemory">The kernel has killed one of its processes for lack of memory, at any time.</param>
 /// <param name="WasNodeFull">That happened because the node had no memory left, not at the container's limit.</param>
-public sealed record ContainerExit(int ExitCode, DateTimeOffset At, bool OutOfMemory, bool WasNodeFull = false);
+public sealed record ContainerExit(int ExitCode, DateTimeOffset At, bool OutOfMemory, bool WasNodeFull = false)
+{
+    /// <summary>Why the node has stopped the container to protect itself, or to enforce a limit. Empty if it has not.</summary>
+    public string Eviction { get; init; } = "";
+}
 
 /// <summary>How to stop a container. A null signal means the image's stop signal, or else SIGTERM.</summary>
 public sealed record StopOptions(string? Signal, TimeSpan Grace)

@@ -278,7 +278,7 @@ internal sealed partial class ContainerController(
     private async Task NoteEndAsync(CancellationToken ct)
     {
         ContainerExit exit = await options.Runtime.WaitAsync(_container.Id, ct);
-        lock (_lock) Become(_container.Exited(exit.ExitCode, exit.OutOfMemory, ClusterTime.FromUtc(exit.At)));
+        lock (_lock) Become(_container.Exited(exit.ExitCode, exit.OutOfMemory, ClusterTime.FromUtc(exit.At), exit.Eviction));
     }
 
     /// <summary>Finishes the run first, so that log followers reach the end of the log.</summary>

@@ -101,11 +101,13 @@ internal static class ContainerStateMachine
         return next == container ? container : next.With(status => status with { Error = error, IsClear = false });
     }
 
-    public static StandaloneContainer Exited(this StandaloneContainer container, int exitCode, bool isOutOfMemory, ClusterTime at)
+    public static StandaloneContainer Exited(
+        this StandaloneContainer container, int exitCode, bool isOutOfMemory, ClusterTime at, string eviction = "")
     {
         if (container.Status.State != LocalState.Running) return container;
         TimeSpan ran = at > container.Status.StartedAt ? at - container.Status.StartedAt : TimeSpan.Zero;
-        return container.EndOrRestart(exitCode, ran, at).With(status => status with { WasOutOfMemory = isOutOfMemory, IsClear = false });
+        return container.EndOrRestart(exitCode, ran, at)
+            .With(status => status with { WasOutOfMemory = isOutOfMemory, Error = eviction, IsClear = false });
     }
 
     /// <summary>Marks the container as paused or resumed.</summary>
@@ -132,7 +134,7 @@ internal static class ContainerStateMachine
     {
         bool ran = before.Status.State == LocalState.Running, runs = after.Status.State == LocalState.Running;
         if (before.Name != after.Name) yield return LocalAction.Rename;
-        if ((before.Spec.Resources, before.Spec.Cgroup, before.Spec.Restart) != (after.Spec.Resources, after.Spec.Cgroup, after.Spec.Restart))
+        if ((before.Spec.Resources, before.Spec.Restart) != (after.Spec.Resources, after.Spec.Restart))
             yield return LocalAction.Update;
         if (before.Status.IsPaused != after.Status.IsPaused) yield return after.Status.IsPaused ? LocalAction.Pause : LocalAction.Unpause;
         if (runs && !ran) yield return LocalAction.Start;

@@ -87,7 +87,6 @@ public sealed record StandaloneContainer(TaskId Id, StandaloneSpec Spec, string 
         HasHostUts = Spec.HasHostUts,
         HasPrivateCgroups = Spec.HasPrivateCgroups,
         DeviceRules = Spec.DeviceRules,
-        Cgroup = Spec.Cgroup,
         SharedMounts = SharedMounts,
         LogDriver = Spec.LogDriver,
         Network = network,

@@ -33,8 +33,8 @@ internal sealed partial class StandaloneContainerService
         StandaloneContainer container = controller.Container;
         StandaloneSpec spec = With(container.Spec, request);
         if (StandaloneSpecValidator.Validate(spec) is { } wrong) throw wrong.ToRpcException();
-        if (container.Status.State == LocalState.Running && (spec.Resources, spec.Cgroup) != (container.Spec.Resources, container.Spec.Cgroup))
-            await containers.Runtime.LimitAsync(container.Id, spec.Resources, spec.Cgroup, context.CancellationToken);
+        if (container.Status.State == LocalState.Running && spec.Resources != container.Spec.Resources)
+            await containers.Runtime.LimitAsync(container.Id, spec.Resources, context.CancellationToken);
         controller.Change(now => now with { Spec = With(now.Spec, request) });
         return Answer(controller.Container);
     });
@@ -53,8 +53,8 @@ internal sealed partial class StandaloneContainerService
                 Reservations = request.HasMemoryReservationBytes ? kept with { MemoryBytes = request.MemoryReservationBytes } : kept,
                 SwapBytes = request.HasMemoryAndSwapBytes ? SwapSize.Beyond(request.MemoryAndSwapBytes, memory).OrThrow() : spec.Resources.SwapBytes,
                 PidsLimit = request.HasPidsLimit ? request.PidsLimit : spec.Resources.PidsLimit,
+                Cgroup = request.Cgroup?.ToModel().Over(spec.Resources.Cgroup) ?? spec.Resources.Cgroup,
             },
-            Cgroup = request.Cgroup?.ToModel().Over(spec.Cgroup) ?? spec.Cgroup,
             Restart = restart,
             RestartAttempts = request.HasRestart ? request.RestartAttempts : spec.RestartAttempts,
         };

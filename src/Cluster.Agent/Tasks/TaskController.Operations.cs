@@ -175,6 +175,7 @@ internal sealed partial class TaskController
         TaskStatus end = new() { State = TaskState.Failed, ExitCode = exit.ExitCode, StatedCause = TaskCause.Other };
         if (task.Verdict is { } verdict) return end with { Message = verdict.Message, Error = verdict.Error, StatedCause = verdict.Cause };
         if (task.IsStopped) return end with { State = TaskState.Shutdown, Message = "shut down" };
+        if (exit.Eviction.Length > 0) return end with { Message = "evicted", Error = exit.Eviction, StatedCause = TaskCause.Evicted };
         if (exit.ExitCode == 0) return end with { State = TaskState.Complete, Message = "finished" };
         return end with { Message = "failed", Error = ErrorOf(exit), StatedCause = CauseOf(exit) };
     }

@@ -13,14 +13,14 @@ internal static class TaskPlanner
 {
     public static Result<TaskPlan> Plan(AgentCoreOptions node, TaskAssignment task)
     {
-        if (task.Template.Container.NeededPrivileges().FirstOrDefault(grant => !node.Allowed.Contains(grant)) is { } missing)
+        ContainerSpec spec = WithDevices(task.Template.Container, task.Generic);
+        if (spec.NeededPrivileges().FirstOrDefault(grant => !node.Allowed.Contains(grant)) is { } missing)
         {
             string why = missing == AllowedPrivileges.Privileged ? ExtraSystemCalls.Explain(task.Template.Container) : "";
             return ClusterError.FailedPrecondition($"this node does not allow containers {missing}{why}: start its clusterd with --allow {missing}");
         }
 
         TaskTemplateExpander placeholders = new(node, task);
-        ContainerSpec spec = task.Template.Container;
         Result<string> hostname = placeholders.Expand(spec.Hostname ?? "", "hostname");
         if (!hostname.IsOk) return hostname.Error!;
         Result<ValueList<string>> env = ExpandEach(spec.Env, (text, i) => placeholders.Expand(text, $"env[{i}]"));
@@ -30,7 +30,9 @@ internal static class TaskPlanner
         spec = spec with
         {
             Hostname = spec.Hostname is null ? null : hostname.Value,
-            Env = task.Generic.IsEmpty ? env.Value : [.. env.Value, .. task.Generic.Select(static one => one.Variable)],
+            Env = task.Generic.IsEmpty
+                ? env.Value
+                : [.. env.Value, .. task.Generic.Where(static one => !one.IsDevice).Select(static one => one.Variable)],
             Mounts = mounts.Value,
         };
         return new TaskPlan(task.TaskId, task.ServiceId, placeholders.TaskName, spec, task.Template.Resources, task.Template.LogDriver)
@@ -49,6 +51,13 @@ internal static class TaskPlanner
     {
         StopOptions options = StopOptions.Of(task?.Template.Container);
         return task?.StopPeriods is { } periods ? options with { Grace = periods.Grace ?? StopOptions.DefaultGrace } : options;
+    }
+
+    private static ContainerSpec WithDevices(ContainerSpec spec, ValueList<GenericResource> allocated)
+    {
+        if (!allocated.Any(static one => one.IsDevice)) return spec;
+        ValueList<string> devices = [.. spec.Privileges.Devices, .. allocated.SelectMany(static one => one.DeviceNames())];
+        return spec with { Privileges = spec.Privileges with { Devices = devices } };
     }
 
     private static Result<Mount> ExpandMount(TaskTemplateExpander placeholders, Mount mount, int index)

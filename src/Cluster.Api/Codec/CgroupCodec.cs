@@ -1,6 +1,6 @@
 namespace Cluster.Api.Codec;
 
-/// <summary>Encodes the cgroup limits of standalone containers.</summary>
+/// <summary>Encodes cgroup limits.</summary>
 public static class CgroupCodec
 {
     public static V1.CgroupLimits ToProto(this CgroupLimits model) => new()
@@ -27,6 +27,34 @@ public static class CgroupCodec
         IoWeight = proto.IoWeight,
         DeviceRates = FieldReader.List(
             proto.DeviceRates, "device_rates", static rate => new DeviceRate(ToModel(rate.Kind), rate.Device, rate.Rate)),
+    };
+
+    /// <summary>The form in a service's spec. The kinds of both forms have the same numbers.</summary>
+    public static V1.CgroupSettings ToSettings(this CgroupLimits model) => new()
+    {
+        CpuShares = model.CpuShares,
+        CpuPeriod = model.CpuPeriod,
+        CpuQuota = model.CpuQuota,
+        Cpus = model.Cpus,
+        MemoryNodes = model.MemoryNodes,
+        IoWeight = model.IoWeight,
+        IoLimits =
+        {
+            model.DeviceRates.Select(
+                static rate => new V1.IoLimit { Kind = (V1.IoLimitKind)ToProto(rate.Kind), Device = rate.Device, Rate = rate.Rate }),
+        },
+    };
+
+    public static CgroupLimits ToModel(this V1.CgroupSettings proto) => new()
+    {
+        CpuShares = proto.CpuShares,
+        CpuPeriod = proto.CpuPeriod,
+        CpuQuota = proto.CpuQuota,
+        Cpus = proto.Cpus,
+        MemoryNodes = proto.MemoryNodes,
+        IoWeight = proto.IoWeight,
+        DeviceRates = FieldReader.List(
+            proto.IoLimits, "io_limits", static rate => new DeviceRate(ToModel((V1.DeviceRateKind)rate.Kind), rate.Device, rate.Rate)),
     };
 
     private static V1.DeviceRateKind ToProto(DeviceRateKind model) => model switch

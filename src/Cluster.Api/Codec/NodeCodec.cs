@@ -60,6 +60,8 @@ public static class NodeCodec
         MissingControllers = { model.MissingControllers },
         IdentifiesVolumes = model.IdentifiesVolumes,
         Generic = { model.Generic.Select(PolicyCodec.ToProto) },
+        Devices = { model.Devices.Select(PolicyCodec.ToProto) },
+        Pressure = { model.Pressure.Select(static one => new V1.NodePressure { Kind = (V1.PressureKind)one.Kind, Cause = one.Cause }) },
         BridgeSubnet = model.BridgeSubnet.ToString(),
         RoutedSubnets = { model.RoutedSubnets.Select(static subnet => subnet.ToString()) },
         Attachments = { model.Attachments.Select(NetworkCodec.ToProto) },
@@ -91,6 +93,9 @@ public static class NodeCodec
         IdentifiesVolumes = proto.IdentifiesVolumes,
         Inventory = InventoryCodec.InventoryOf(proto),
         Generic = FieldReader.List(proto.Generic, "generic", PolicyCodec.ToModel),
+        Devices = FieldReader.List(proto.Devices, "devices", PolicyCodec.ToModel),
+        Pressure = proto.Pressure.Select(static one => new NodePressure((PressureKind)one.Kind, one.Cause))
+            .Where(static one => Enum.IsDefined(one.Kind)).ToValueList(),
         BridgeSubnet = FieldReader.OptionalSubnet(proto.BridgeSubnet, "bridge_subnet"),
         RoutedSubnets = proto.RoutedSubnets.Select(static text => FieldReader.OptionalSubnet(text, "routed_subnets"))
             .ToValueList(),

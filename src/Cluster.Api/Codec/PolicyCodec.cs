@@ -20,6 +20,8 @@ public static class PolicyCodec
             Reservations = model.Reservations.ToProto(),
             PidsLimit = model.PidsLimit,
             Generic = { model.Generic.Select(ToProto) },
+            Cgroup = model.Cgroup == CgroupLimits.None ? null : model.Cgroup.ToSettings(),
+            LayerBytes = model.LayerBytes,
         };
         if (model.SwapBytes is { } swap) proto.SwapBytes = swap;
         return proto;
@@ -32,6 +34,8 @@ public static class PolicyCodec
         PidsLimit = proto.PidsLimit,
         SwapBytes = proto.HasSwapBytes ? proto.SwapBytes : null,
         Generic = FieldReader.List(proto.Generic, "generic", ToModel),
+        Cgroup = FieldReader.OrDefault(proto.Cgroup, "cgroup", CgroupCodec.ToModel, CgroupLimits.None),
+        LayerBytes = proto.LayerBytes,
     };
 
     public static V1.PortSpec ToProto(this PortSpec model) => new()
@@ -70,6 +74,7 @@ public static class PolicyCodec
         Constraints = { model.Constraints },
         SpreadOver = { model.SpreadOver },
         MaxReplicasPerNode = model.MaxReplicasPerNode,
+        Priority = model.Priority,
         Platforms = { model.Platforms.Select(ToProto) },
     };
 
@@ -78,6 +83,7 @@ public static class PolicyCodec
         Constraints = FieldReader.Texts(proto.Constraints),
         SpreadOver = FieldReader.Texts(proto.SpreadOver),
         MaxReplicasPerNode = proto.MaxReplicasPerNode,
+        Priority = proto.Priority,
         Platforms = FieldReader.List(proto.Platforms, "platforms", ToModel),
     };
 

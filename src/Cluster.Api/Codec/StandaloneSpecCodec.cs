@@ -7,7 +7,7 @@ public static class StandaloneSpecCodec
     {
         Name = model.Name,
         Container = model.Container.ToProto(),
-        Resources = model.Resources == new ResourceRequirements() ? null : model.Resources.ToProto(),
+        Resources = model.Resources == new ResourceRequirements() ? null : (model.Resources with { Cgroup = CgroupLimits.None }).ToProto(),
         LogDriver = model.LogDriver?.ToProto(),
         Network = model.Network.ToProto(),
         Ports = { model.Ports.Select(ToProto) },
@@ -24,7 +24,7 @@ public static class StandaloneSpecCodec
         Bridge = (V1.BridgeConnection)model.Bridge,
         AllowsMissingLinks = model.AllowsMissingLinks,
         VolumesFrom = { model.VolumesFrom },
-        Cgroup = model.Cgroup == CgroupLimits.None ? null : model.Cgroup.ToProto(),
+        Cgroup = model.Resources.Cgroup == CgroupLimits.None ? null : model.Resources.Cgroup.ToProto(),
         Addresses = { model.Addresses.Select(static own => new V1.WantedAddress { Network = own.Network, Address = own.Address.ToString() }) },
         Interactive = model.IsInteractive,
         InteractiveOnce = model.IsInteractiveOnce,
@@ -43,7 +43,10 @@ public static class StandaloneSpecCodec
     {
         Name = proto.Name,
         Container = FieldReader.Required(proto.Container, "container", ContainerCodec.ToModel),
-        Resources = FieldReader.OrDefault(proto.Resources, "resources", PolicyCodec.ToModel, new ResourceRequirements()),
+        Resources = FieldReader.OrDefault(proto.Resources, "resources", PolicyCodec.ToModel, new ResourceRequirements()) with
+        {
+            Cgroup = FieldReader.OrDefault(proto.Cgroup, "cgroup", CgroupCodec.ToModel, CgroupLimits.None),
+        },
         LogDriver = FieldReader.OrDefault<V1.LogDriver, LogDriver?>(proto.LogDriver, "log_driver", PolicyCodec.ToModel, null),
         Network = proto.Network.ToModel("network"),
         Ports = FieldReader.List(proto.Ports, "ports", ToModel),
@@ -60,7 +63,6 @@ public static class StandaloneSpecCodec
         Bridge = Enum.IsDefined(proto.Bridge) ? (BridgeConnection)proto.Bridge : BridgeConnection.Unchanged,
         AllowsMissingLinks = proto.AllowsMissingLinks,
         VolumesFrom = FieldReader.Texts(proto.VolumesFrom),
-        Cgroup = FieldReader.OrDefault(proto.Cgroup, "cgroup", CgroupCodec.ToModel, CgroupLimits.None),
         Addresses = FieldReader.List(
             proto.Addresses, "addresses", static own => new WantedAddress(own.Network, FieldReader.OptionalAddress(own.Address, "address"))),
         IsInteractive = proto.Interactive,

@@ -44,6 +44,7 @@ public static class TaskCodec
         ServesUntilReplaced = model.ServesUntilReplaced,
         Hold = model.Hold,
         PrimaryInGroup = model.HasPrimaryInGroup,
+        Preempted = model.WasPreempted,
     };
 
     public static TaskRecord ToModel(this V1.Task proto) => new()
@@ -66,6 +67,7 @@ public static class TaskCodec
         ServesUntilReplaced = proto.ServesUntilReplaced,
         Hold = proto.Hold,
         HasPrimaryInGroup = proto.PrimaryInGroup,
+        WasPreempted = proto.Preempted,
         HostPorts = FieldReader.List(proto.HostPorts, "host_ports", ToModel),
         Addresses = FieldReader.List(proto.Addresses, "addresses", NetworkCodec.ToModel),
         Generic = FieldReader.List(proto.Generic, "generic", PolicyCodec.ToModel),

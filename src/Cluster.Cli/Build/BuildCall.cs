@@ -16,12 +16,13 @@ internal sealed class BuildCall(BuildStart start, BuildContext files)
     /// <param name="isQuiet">The transfer to a manager shows no progress.</param>
     /// <param name="printAsync">Gets the output of the steps.</param>
     /// <returns>The last message: it has the image's digest, or an error.</returns>
-    public Task<BuildImageResponse> RunAsync(
+    public async Task<BuildImageResponse> RunAsync(
         CliContext context, DaemonConnection daemon, bool isQuiet, Func<ReadOnlyMemory<byte>, Task> printAsync, CancellationToken ct)
     {
-        if (!daemon.IsRemote) return RunHereAsync(daemon, printAsync, ct);
+        if (!daemon.IsRemote) return await RunHereAsync(daemon, printAsync, ct);
+        await DrainedManagers.AvoidAsync(context, daemon, ct);
         RemoteBuildCall remote = new(context, daemon, isQuiet);
-        return ManagerFailover.RunAsync(context, daemon, () => remote.RunAsync(start, FilesFor, printAsync, ct), canRepeat: true, ct);
+        return await ManagerFailover.RunAsync(context, daemon, () => remote.RunAsync(start, FilesFor, printAsync, ct), canRepeat: true, ct);
     }
 
     private async Task<BuildImageResponse> RunHereAsync(

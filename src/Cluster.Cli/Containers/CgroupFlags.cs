@@ -25,8 +25,10 @@ internal sealed class CgroupFlags
         (Rate("--device-write-iops", "Limit writes per second to a device, such as /dev/sda:100"), DeviceRateKind.WriteOperations),
     ];
 
+    private readonly Option<string[]> _storage = Rate("--storage-opt", "Limit what the container writes outside its mounts, such as size=2g");
+
     public IEnumerable<Option> Options =>
-        [_cpuShares, _cpuPeriod, _cpuQuota, _cpus, _memoryNodes, _ioWeight, .. _rates.Select(static rate => rate.Option)];
+        [_cpuShares, _cpuPeriod, _cpuQuota, _cpus, _memoryNodes, _ioWeight, _storage, .. _rates.Select(static rate => rate.Option)];
 
     public CgroupLimits Read(ParseResult flags) => new()
     {
@@ -43,6 +45,9 @@ internal sealed class CgroupFlags
                select Parse(rate.Option.Name, rate.Kind, text),
         ],
     };
+
+    public long ReadLayerBytes(ParseResult flags) =>
+        (flags.GetValue(_storage) ?? []).Select(static text => StorageOptionSyntax.Parse(text).OrFail()).LastOrDefault();
 
     private static DeviceRate Parse(string flag, DeviceRateKind kind, string text)
     {

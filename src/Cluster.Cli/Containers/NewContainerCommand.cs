@@ -103,7 +103,6 @@ internal abstract class NewContainerCommand : CliCommand
         NotBuiltSince("a machine stores only the image variant for its own platform", "--platform");
         NotBuiltSince("runc runs all containers", "--runtime");
         NotBuiltSince("Ctrl-C always stops the container; --detach leaves it running", "--sig-proxy");
-        NotBuiltSince("a container's writable layer has no size limit: use a volume on a device of the size you need", "--storage-opt");
         NotBuiltSince("containers share the user ids of this machine: --user sets one", "--userns");
         NotBuiltSince("each container has a host name of its own: --hostname sets it", "--uts");
         NotBuiltSince("'cluster volume create' creates other kinds of volumes, which --volume can mount", "--volume-driver");

@@ -114,9 +114,10 @@ internal sealed class RunFlags : SpecFlags
                 Limits = shared.Resources.Limits with { NanoCpus = ValueOr(flags, _cpus, 0, Cpus) },
                 Reservations = shared.Resources.Reservations with { NanoCpus = ValueOr(flags, _keptCpus, 0, Cpus) },
                 PidsLimit = Math.Max(0, flags.GetValue(_pids) ?? 0), // -1 is Docker's word for unlimited
+                Cgroup = _cgroup.Read(flags),
+                LayerBytes = _cgroup.ReadLayerBytes(flags),
             },
             DomainName = flags.GetValue(_domain) ?? "",
-            Cgroup = _cgroup.Read(flags),
             LogDriver = shared.LogDriver,
             Network = mode,
             Networks = networks,

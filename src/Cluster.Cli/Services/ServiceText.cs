@@ -81,6 +81,7 @@ internal sealed class ServiceText(TextWriter output, TimeProvider time, ClosedPo
         Line(" ", "Constraints", string.Join(", ", placement.Constraints));
         Line(" ", "Preferences", string.Join(", ", placement.SpreadOver.Select(key => "spread=" + key)));
         if (placement.MaxReplicasPerNode > 0) Line(" ", "Max Replicas Per Node", Number(placement.MaxReplicasPerNode));
+        if (placement.Priority != 0) Line(" ", "Priority", Number(placement.Priority));
         Line(" ", "Platforms", string.Join(", ", placement.Platforms));
     }
 

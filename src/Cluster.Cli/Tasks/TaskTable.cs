@@ -84,6 +84,7 @@ internal sealed class TaskTable(DaemonConnection daemon, TimeProvider time)
         string id = task.Id.ToString(), node = NodeOf(task).ToString();
         string name = TaskName.Short(flags.NoResolve ? task.ServiceId.ToString() : service.Spec.Name, task.Slot, task.SlotNode);
         string error = (task.Status is { Error: "", LocalRestarts: { } restarts } ? restarts.Reason : task.Status.Error).ReplaceLineEndings(" ");
+        if (error.Length == 0 && task.WasPreempted) error = Model.Objects.TaskStatus.Preempted;
         if (error.Length == 0) error = task.Hold;
         if (error.Length > 0) error = $"\"{(noTrunc ? error : TextRules.Truncate(error, ErrorLength))}\"";
         string since = HumanText.Ago(task.Status.Since.IsNone ? task.Meta.CreatedAt : task.Status.Since, time).ToLowerInvariant();

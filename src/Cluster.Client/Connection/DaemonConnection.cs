@@ -24,7 +24,7 @@ internal sealed class DaemonConnection : ClusterConnection
     private readonly Func<RpcChannel> _open;
     private Lazy<RpcChannel> _channel;
     private volatile ManagerDistrust? _distrust;
-    private string? _avoided;
+    private Func<string, bool> _isAvoided = static _ => false;
 
     /// <summary>Selects the daemon on this machine.</summary>
     public DaemonConnection(CliContext context, string socket)
@@ -159,11 +159,11 @@ internal sealed class DaemonConnection : ClusterConnection
     /// <summary>
     /// Reconnects to the first manager of the context that accepts a connection now. No other call may be in progress.
     /// </summary>
-    /// <param name="avoided">The address of a manager to try last.</param>
-    public void ChooseAgain(string? avoided = null)
+    /// <param name="isAvoided">Whether to try the manager with an address last.</param>
+    public void ChooseAgain(Func<string, bool>? isAvoided = null)
     {
         Close();
-        _avoided = avoided;
+        _isAvoided = isAvoided ?? (static _ => false);
         _channel = new Lazy<RpcChannel>(_open);
     }
 
@@ -201,7 +201,7 @@ internal sealed class DaemonConnection : ClusterConnection
 
     private RpcChannel Connect(CliContext context, SshContext ssh)
     {
-        SshNode[] nodes = [.. ssh.Nodes.OrderBy(node => node.Address.ToString() == _avoided)];
+        SshNode[] nodes = [.. ssh.Nodes.OrderBy(node => _isAvoided(node.Address.ToString()))];
         RpcChannel channel = SshManagerProbe.Connect(context, ssh with { Nodes = nodes }, MayPrompt);
         Manager = channel.Target;
 
@@ -226,7 +226,7 @@ internal sealed class DaemonConnection : ClusterConnection
         }
 
         RpcAddress address =
-            ManagerProbe.FirstReachable([.. identity.Managers.OrderBy(manager => RpcAddress.Parse(manager).ToString() == _avoided)]);
+            ManagerProbe.FirstReachable([.. identity.Managers.OrderBy(manager => _isAvoided(RpcAddress.Parse(manager).ToString()))]);
         Manager = address.ToString();
         return new RpcChannel(new RpcChannelOptions
         {

@@ -83,13 +83,14 @@ internal sealed record TaskDiagnosis(ServiceRecord Service, TaskRecord Task, Tas
             return $"'cluster service update --limit-memory SIZE {service}' raises the limit";
         if (Ended.Status.Cause == TaskCause.NodeOutOfMemory)
             return $"'cluster service update --reserve-memory SIZE {service}' places it on a node with enough memory";
+        if (Ended.Status.Cause == TaskCause.Evicted) return $"'cluster service stats --since 1h {service}' shows what it has used";
         return Ended.Status.State == TaskState.Rejected ? null : $"'cluster service logs {service}' shows its full output";
     }
 
     /// <summary>Returns the reason why a task terminated, without the words common to all errors of its kind.</summary>
     public static string ReasonOf(TaskStatus end)
     {
-        if (end.ExitCode is not { } code || end.Cause is TaskCause.Unhealthy or TaskCause.Fenced)
+        if (end.ExitCode is not { } code || end.Cause is TaskCause.Unhealthy or TaskCause.Fenced or TaskCause.Evicted)
             return end.Error.Length > 0 ? end.Error.ReplaceLineEndings(" ") : end.Message;
         string? memory = end.Cause switch
         {

@@ -13,6 +13,7 @@ internal static class DeployWriter
             .Pairs("labels", ExportedNames.Own(service))
             .Text("endpoint_mode", service.EndpointMode == EndpointMode.Vip ? null : PolicyNames.Of(service.EndpointMode))
             .Number("x-cluster-max-concurrent", service.MaxConcurrent)
+            .Number("x-cluster-priority", service.Placement.Priority)
             .Map("x-cluster-members", new MapWriter()
                 .Text("group", service.Members.Group.Length == 0 ? null : service.Members.Group)
                 .Number("max_unavailable", service.Members.MaxUnavailable))

@@ -54,6 +54,7 @@ internal sealed class ServiceWriter(ExportedNames names, IReadOnlySet<string> se
         if (container.PrimaryCheck is { } primary) map.Map("x-cluster-primary", HealthCheckOf(primary, prefix: ""));
         if (service.LogDriver is { } driver) map.Map("logging", new MapWriter().Text("driver", driver.Name).Pairs("options", driver.Options.Items));
         Privileges(map, container.Privileges);
+        Sections.CgroupSection.Write(map, service.Resources);
         if (service.Resources is { SwapBytes: { } swap, Limits.MemoryBytes: var memory })
             map.Number("memswap_limit", swap == -1 ? -1 : memory + swap);
         MapWriter others = new();

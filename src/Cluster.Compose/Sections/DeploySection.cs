@@ -1,5 +1,6 @@
 using Cluster.Compose.Scaling;
 using Cluster.Model.Placement;
+using Cluster.Model.Validation;
 
 namespace Cluster.Compose.Sections;
 
@@ -12,6 +13,7 @@ internal static class DeploySection
     public static ServiceSpec Read(FieldMap keys, ServiceSpec service, StackNames names)
     {
         FieldMap map = keys["deploy"].Map();
+        GpuRequests gpus = GpuRequests.Read(keys);
         Field replicas = map["replicas"], scale = keys["scale"];
         if (replicas.IsPresent && scale.IsPresent) scale.Warn("this has no effect: deploy.replicas takes precedence");
         else if (scale.IsPresent) replicas = scale;
@@ -21,14 +23,18 @@ internal static class DeploySection
         {
             Labels = Mark(names.Mark(map["labels"].Pairs()), service.Container.Image),
             Mode = mode,
+            Container = gpus.AddNamedTo(service.Container),
             Replicas = replicas.Number() ?? 1,
             MaxConcurrent = map["x-cluster-max-concurrent"].Number() ?? 0,
             Schedule = Schedule(map["x-cluster-schedule"]),
             Members = Members(map["x-cluster-members"].Map()),
             EndpointMode = map["endpoint_mode"].UnlessEmpty().Parse(PolicyNames.ParseEndpointMode) ?? EndpointMode.Vip,
-            Resources = ResourceSection.Read(map["resources"], keys),
+            Resources = ResourceSection.Read(map["resources"], keys, gpus),
             Restart = Restart(map["restart_policy"], keys["restart"].UnlessEmpty()),
-            Placement = Placement(map["placement"], keys["platform"].UnlessEmpty()),
+            Placement = Placement(map["placement"], keys["platform"].UnlessEmpty()) with
+            {
+                Priority = map["x-cluster-priority"].Number(-SpecLimits.MaxPriority, SpecLimits.MaxPriority) ?? 0,
+            },
             Update = UpdateSection.Read(map["update_config"], hasStrategy: true),
             Rollback = UpdateSection.Read(map["rollback_config"]),
         };

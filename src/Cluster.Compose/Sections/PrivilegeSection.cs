@@ -13,7 +13,7 @@ internal sealed class PrivilegeSection(SourceFiles files)
             HasAll = service["privileged"].Flag() ?? false,
             HasHostProcesses = !isShared && processes.Choice(("host", true)) == true,
             HasHostIpc = !isShared && ipc.Choice(("host", true), ("private", false), ("shareable", false)) == true,
-            Devices = [.. Devices(service["devices"]), .. Gpus(service["gpus"]), .. Reserved(service["deploy"])],
+            Devices = [.. Devices(service["devices"])],
         };
         return security.Items().Aggregate(privileges, Secure);
     }
@@ -52,35 +52,5 @@ internal sealed class PrivilegeSection(SourceFiles files)
             if (DeviceSyntax.Validate(text) is { } wrong) item.Error(wrong.Message);
             else yield return text;
         }
-    }
-
-    private static IEnumerable<string> Gpus(Field gpus)
-    {
-        if (!gpus.IsPresent) return [];
-        if (!gpus.IsList) return gpus.Choice(("all", true)) == true ? GpuSyntax.First(-1) : [];
-        return gpus.Items().SelectMany(Request);
-    }
-
-    /// <summary>
-    /// Reads <c>deploy.resources.reservations.devices</c>. Nothing is actually reserved: every container that asks for
-    /// a device gets it.
-    /// </summary>
-    private static IEnumerable<string> Reserved(Field deploy) =>
-        deploy.IsMap ? deploy.Map()["resources"].Map()["reservations"].Map()["devices"].Items().SelectMany(Request) : [];
-
-    private static IEnumerable<string> Request(Field item)
-    {
-        FieldMap map = item.Map();
-        Field capabilities = map["capabilities"], driver = map["driver"], count = map["count"], ids = map["device_ids"];
-        map.Done(idle: new Dictionary<string, string>(StringComparer.Ordinal) { ["options"] = "devices are passed through unchanged" });
-        if (driver.IsPresent && driver.Text() == "cdi") return ids.Texts();
-        if ((driver.IsPresent && driver.Text() != "nvidia") || (capabilities.IsPresent && !capabilities.Texts().Contains("gpu")))
-        {
-            item.Error("only GPUs of the driver nvidia are known by kind: name others with driver: cdi and device_ids: [VENDOR/CLASS=NAME]");
-            return [];
-        }
-
-        if (ids.IsPresent) return ids.Texts().Select(GpuSyntax.NameOf);
-        return GpuSyntax.First(count.Text() is { } number && number != "all" ? count.Number(least: 1, most: 64) ?? 0 : -1);
     }
 }

@@ -5,7 +5,7 @@ namespace Cluster.Compose.Sections;
 /// </summary>
 internal static class ResourceSection
 {
-    public static ResourceRequirements Read(Field field, FieldMap service)
+    public static ResourceRequirements Read(Field field, FieldMap service, GpuRequests gpus)
     {
         FieldMap map = field.Map();
         FieldMap limits = map["limits"].Map(), reservations = map["reservations"].Map();
@@ -16,12 +16,14 @@ internal static class ResourceSection
             Limits = new Resources(cpus.Parse(CpuCount.Parse) ?? quota, First(limits["memory"], service["mem_limit"]).Bytes() ?? 0),
             Reservations = new Resources(
                 reservations["cpus"].Parse(CpuCount.Parse) ?? 0, First(reservations["memory"], service["mem_reservation"]).Bytes() ?? 0),
-            Generic = [.. reservations["generic_resources"].Items().Select(Generic).OfType<GenericResource>()],
+            Generic = [.. reservations["generic_resources"].Items().Select(Generic).OfType<GenericResource>(), .. gpus.Reserved],
             SwapBytes = Swap(service["memswap_limit"], First(limits["memory"], service["mem_limit"]).Bytes() ?? 0),
             PidsLimit = Math.Max(0, First(limits["pids"], service["pids_limit"]).Number(least: -1) ?? 0),
+            Cgroup = CgroupSection.Read(service),
+            LayerBytes = CgroupSection.ReadLayerBytes(service["storage_opt"]),
         };
         limits.Done();
-        _ = reservations["devices"]; // PrivilegeSection reads them
+        _ = reservations["devices"]; // GpuRequests reads them
         reservations.Done();
         map.Done();
         return result;

@@ -30,19 +30,16 @@ internal static class ServiceKeys
     {
         ["annotations"] = "containers have labels only",
         ["attach"] = "no terminal is attached; cluster service logs shows a service's output",
-        ["blkio_config"] = "containers share a node's disks equally",
         ["cgroup_parent"] = "a node puts its containers into its own cgroup",
         ["cpu_count"] = Processors,
         ["cpu_percent"] = Processors,
         ["cpu_shares"] = Processors,
-        ["cpuset"] = "containers run on all CPUs; " + Processors,
         ["develop"] = "it is only for development",
         ["external_links"] = "use the full name of the other stack's service, on a shared network",
         ["mac_address"] = "the cluster assigns addresses",
         ["mem_swappiness"] = "memswap_limit sets a container's swap limit",
         ["oom_kill_disable"] = "a container that exceeds its memory limit is killed; oom_score_adj sets which is killed first when a node runs out",
         ["pull_refresh_after"] = "each deployment resolves the image name again",
-        ["storage_opt"] = "a container can use all free space on its node's disk",
     };
 
     /// <summary>

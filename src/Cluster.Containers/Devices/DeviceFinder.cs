@@ -17,9 +17,9 @@ internal static class DeviceFinder
     {
         DeviceEdits edits = DeviceEdits.None;
         if (privileges.HasAll) edits = edits with { Devices = [.. All()], Rules = [new OciDeviceRule(true, AllAccess)] };
-        foreach (string wanted in privileges.Devices)
-            edits = DeviceSyntax.IsNamed(wanted) ? DeviceInterface.Add(edits, wanted) : Add(edits, DeviceSyntax.Parse(wanted).Value);
-        return edits;
+        foreach (string path in privileges.Devices.Where(static wanted => !DeviceSyntax.IsNamed(wanted)))
+            edits = Add(edits, DeviceSyntax.Parse(path).Value);
+        return DeviceInterface.OfNode.Add(edits, privileges.Devices.Where(DeviceSyntax.IsNamed));
     }
 
     /// <param name="edits">The edits so far.</param>

@@ -13,6 +13,11 @@ internal sealed class Cgroups(string containerNamespace, bool isV2, string mount
 
     public string PathOf(TaskId taskId) => $"/cluster/{containerNamespace}/{taskId}";
 
+    /// <summary>The cgroup that contains all of this node's containers.</summary>
+    public Pressure.CgroupFiles ParentFiles => new(mountPoint, $"/cluster/{containerNamespace}", isV2);
+
+    public Pressure.CgroupFiles FilesOf(TaskId taskId) => new(mountPoint, PathOf(taskId), isV2);
+
     /// <summary>
     /// Whether the kernel has killed a process of the container for lack of memory, and whether the node's memory ran
     /// out. <c>oom_kill</c> counts both kinds; <c>oom</c> counts only at the cgroup's limit, and only in version 2.

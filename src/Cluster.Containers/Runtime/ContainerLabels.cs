@@ -15,6 +15,9 @@ internal static class ContainerLabels
     /// <summary>The segment size and total size of the log, in bytes. Absent if the container has no log.</summary>
     public const string LogSegmentBytes = "cluster/log-segment-bytes", LogTotalBytes = "cluster/log-total-bytes";
 
+    /// <summary>The limit of the writable layer in bytes. Absent if it has none.</summary>
+    public const string LayerBytes = "cluster/layer-bytes";
+
     /// <summary>The prefix of one label per named volume, since not all of them are visible in the OCI spec.</summary>
     public const string Volume = "cluster/volume/";
 

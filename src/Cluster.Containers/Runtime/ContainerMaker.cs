@@ -35,11 +35,17 @@ internal sealed partial class ContainerMaker(
     private readonly UserLookup _users = new();
     private int _failedCreations;
 
+    public required Pressure.NodeGuard Guard { private get; init; }
+
     /// <summary>How often containerd has failed to create a task, whoever was at fault.</summary>
     public int FailedCreations => Volatile.Read(ref _failedCreations);
 
     /// <summary>Returns whether the container's snapshot already exists.</summary>
     public Task<bool> HasFilesAsync(TaskId taskId, CancellationToken ct) => snapshots.IsThereAsync(taskId.ToString(), ct);
+
+    /// <summary>Tells the guard of a container that an earlier daemon, or an interrupted attempt, has created.</summary>
+    public async Task ProtectAsync(TaskId taskId, Container container, CancellationToken ct) =>
+        Guard.Protect(Pressure.Workload.Of(taskId, container, await snapshots.FindLayerAsync(container.Id, ct)));
 
     public async Task<HealthCheckConfig?> MakeAsync(ContainerPlan plan, CancellationToken ct)
     {
@@ -63,7 +69,7 @@ internal sealed partial class ContainerMaker(
             CgroupsPath = cgroups.PathOf(plan.TaskId),
             Mounts = [],
             Devices = plan.BlockVolumes.Aggregate(DeviceFinder.Find(plan.Container.Privileges), DeviceFinder.Add),
-            DeviceRates = DeviceRates.Find(plan.Cgroup),
+            DeviceRates = DeviceRates.Find(plan.Resources.Cgroup),
         };
         using IDisposable held = mountMaker.Hold(mountPlan);
         List<OciMount> mounts = mountMaker.MakeMemory(plan.TaskId, await mountMaker.MakeAsync(plan.TaskId, mountPlan, overlay, ct));
@@ -81,11 +87,12 @@ internal sealed partial class ContainerMaker(
         }
 
         ReportClamped(plan);
-        await CreateContainerAsync(plan, image, logPolicy, health, spec, mountPlan.Volumes, ct);
+        Container container = await CreateContainerAsync(plan, image, logPolicy, health, spec, mountPlan.Volumes, ct);
         if (logPolicy is not null) logs.Describe(plan.TaskId, LogDetails.Of(plan.LogDriver, plan.Container.Labels, spec.Process.Env));
         if (logPolicy is not null && plan.LogSource is { } source) Logs.Retention.LogSourceFile.TryWrite(logs.Files(plan.TaskId), source);
         await upgrades.WaitUntilCurrentAsync(ct);
         await ContainerTimeout.MakeAsync(mounts, token => CreateTaskAsync(plan, logPolicy, spec.Process.Env, root, token), timeProvider, ct);
+        Guard.Protect(Pressure.Workload.Of(plan.TaskId, container, overlay.Written));
         mountMaker.Finish(plan.TaskId);
         return health;
     }
@@ -124,7 +131,7 @@ internal sealed partial class ContainerMaker(
         return await _users.ResolveAsync(image, overlay, files.MountPoint(plan.TaskId), user, plan.Container.Groups);
     }
 
-    private async Task CreateContainerAsync(
+    private async Task<Container> CreateContainerAsync(
         ContainerPlan plan, ImageLayers image, LogPolicy? logPolicy, HealthCheckConfig? health, OciSpec spec, IReadOnlyList<VolumeUse> volumes,
         CancellationToken ct)
     {
@@ -157,6 +164,8 @@ internal sealed partial class ContainerMaker(
             container.Labels[ContainerLabels.LogTotalBytes] = logPolicy.TotalBytes.ToString(CultureInfo.InvariantCulture);
         }
 
+        if (plan.Resources.LayerBytes > 0)
+            container.Labels[ContainerLabels.LayerBytes] = plan.Resources.LayerBytes.ToString(CultureInfo.InvariantCulture);
         if (health is not null) HealthNote.Write(container, health);
         try
         {
@@ -170,6 +179,8 @@ internal sealed partial class ContainerMaker(
             await client.Containers.DeleteAsync(new DeleteContainerRequest { Id = id }, cancellationToken: ct);
             await client.Containers.CreateAsync(new CreateContainerRequest { Container = container }, cancellationToken: ct);
         }
+
+        return container;
     }
 
     private async Task CreateTaskAsync(

@@ -19,12 +19,13 @@ internal sealed partial class ContainerdRuntime
     public Task ResumeAsync(TaskId taskId, CancellationToken ct) =>
         GuardAsync("resume a container", () => tasks.ResumeAsync(taskId.ToString(), ct), ct);
 
-    public Task LimitAsync(TaskId taskId, ResourceRequirements resources, CgroupLimits cgroup, CancellationToken ct) =>
+    public Task LimitAsync(TaskId taskId, ResourceRequirements resources, CancellationToken ct) =>
         GuardAsync("change a container's limits", async () =>
         {
-            OciResources changed = ResourceLimits.Changed(resources, cgroup, DeviceRates.Find(cgroup), host);
+            OciResources changed = ResourceLimits.Changed(resources, DeviceRates.Find(resources.Cgroup), host);
             await tasks.UpdateAsync(taskId.ToString(), changed, ct);
             cgroups.SumReservations();
+            Guard.ProtectAgain(taskId);
             return true;
         }, ct);
 

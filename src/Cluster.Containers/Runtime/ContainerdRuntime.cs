@@ -46,10 +46,18 @@ internal sealed partial class ContainerdRuntime(
 
     public required Logs.Retention.RetainedLogs RetainedLogs { private get; init; }
 
+    public required Pressure.NodeGuard Guard { private get; init; }
+
     public Task<HealthCheckConfig?> PrepareAsync(ContainerPlan plan, CancellationToken ct) => GuardAsync("prepare a container", async () =>
     {
         string id = plan.TaskId.ToString();
-        if (await tasks.GetAsync(id, ct) is not null) return await ContainerAsync(id, ct) is { } made ? HealthNote.Read(made) : null;
+        if (await tasks.GetAsync(id, ct) is not null)
+        {
+            if (await ContainerAsync(id, ct) is not { } made) return null;
+            await maker.ProtectAsync(plan.TaskId, made, ct);
+            return HealthNote.Read(made);
+        }
+
         bool hasFiles = plan.IsKept && await maker.HasFilesAsync(plan.TaskId, ct);
         foreach (string image in plan.Container.Images().Where(image => !hasFiles || image != plan.Container.Image))
             await images.EnsureAsync(image, ct);
@@ -121,7 +129,7 @@ internal sealed partial class ContainerdRuntime(
                 {
                     DateTimeOffset at = TaskCalls.TimeOf(ended.ExitedAt, timeProvider);
                     (bool wasKilled, bool wasNodeFull) = cgroups.ReadOutOfMemory(taskId);
-                    return new ContainerExit((int)ended.ExitStatus, at, wasKilled, wasNodeFull);
+                    return Guard.Explain(taskId, new ContainerExit((int)ended.ExitStatus, at, wasKilled, wasNodeFull));
                 }
 
                 LogRecordLost(taskId);
@@ -290,6 +298,7 @@ internal sealed partial class ContainerdRuntime(
         {
             if (!TaskId.TryParse(container.Id, out TaskId taskId) || taskId.IsNone) continue;
             if (begun.Contains(container.Id) && LogPolicyOf(container) is { } policy) logs.Attach(taskId, policy);
+            if (begun.Contains(container.Id)) await maker.ProtectAsync(taskId, container, ct);
             await commands.EndLeftAsync(taskId);
             if (!container.Labels.ContainsKey(ContainerLabels.VolumesNoted) && ContainerLabels.TaskOf(container) is { } task)
                 mountMaker.Anonymous.Adopt(task, StoredMounts.Of(container));
@@ -328,6 +337,7 @@ internal sealed partial class ContainerdRuntime(
         LogPolicy logPolicy = await LogPolicyAsync(taskId.ToString(), ct) ?? LogPolicy.Default;
         await FindToEndAsync(taskId, TimeSpan.Zero, ct);
         await ContainerTimeout.EndAsync(token => tasks.RemoveAsync(taskId.ToString(), token), timeProvider, ct);
+        Guard.Forget(taskId);
         await streams.EndAsync(taskId, ct);
         await rescue.EndAsync(taskId, ct);
         logs.Complete(taskId, logPolicy);

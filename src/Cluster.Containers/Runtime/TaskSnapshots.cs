@@ -56,6 +56,20 @@ internal sealed class TaskSnapshots(ContainerdClient client, ImageStore images, 
         }
     }
 
+    /// <summary>Returns the directory with a snapshot's own changes, or an empty text if it is gone.</summary>
+    public async Task<string> FindLayerAsync(string key, CancellationToken ct)
+    {
+        try
+        {
+            MountsRequest request = new() { Snapshotter = ContainerdClient.Snapshotter, Key = key };
+            return OverlayMount.Of((await client.Snapshots.MountsAsync(request, cancellationToken: ct)).Mounts).Written;
+        }
+        catch (RpcException e) when (ContainerdFailure.IsNotFound(e))
+        {
+            return "";
+        }
+    }
+
     /// <summary>Returns the size of a snapshot's own changes, or 0 if it is gone.</summary>
     public async Task<long> MeasureOwnAsync(string key, CancellationToken ct)
     {

@@ -12,11 +12,24 @@ internal sealed class UsageReader(Cgroups cgroups, TimeProvider timeProvider, bo
     private static readonly long NoLimit = long.MaxValue / Environment.SystemPageSize * Environment.SystemPageSize;
 
     /// <returns>Null if the container has exited.</returns>
-    public TaskUsage? Read(TaskId taskId, int pid)
+    public TaskUsage? ReadCgroup(TaskId taskId)
     {
         try
         {
-            TaskUsage usage = cgroups.IsV2 ? ReadV2(taskId, MountPoint + cgroups.PathOf(taskId)) : ReadV1(taskId, cgroups.PathOf(taskId));
+            return cgroups.IsV2 ? ReadV2(taskId, MountPoint + cgroups.PathOf(taskId)) : ReadV1(taskId, cgroups.PathOf(taskId));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Like <see cref="ReadCgroup"/>, with the container's network traffic.</summary>
+    public TaskUsage? Read(TaskId taskId, int pid)
+    {
+        if (ReadCgroup(taskId) is not { } usage) return null;
+        try
+        {
             (long received, long sent) = UsesHostNetwork(pid) ? default : NetworkOf(File.ReadLines($"/proc/{pid}/net/dev"));
             if (!countsMemory) usage = usage with { MemoryBytes = ProcessMemory.BytesOf(cgroups.Processes(taskId)) };
             return usage with { ReceivedBytes = received, SentBytes = sent };

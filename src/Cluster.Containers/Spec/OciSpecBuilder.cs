@@ -39,7 +39,7 @@ internal static class OciSpecBuilder
             {
                 Sysctl = Sysctls.Of(container, input.Plan.Network.Mode, input.Plan.DomainName),
                 Resources = ResourceLimits.With(
-                    ResourceLimits.Of(input.Plan.Resources, input.Host, deviceRules), input.Plan.Cgroup, input.DeviceRates),
+                    ResourceLimits.Of(input.Plan.Resources, input.Host, deviceRules), input.Plan.Resources.Cgroup, input.DeviceRates, input.Host),
                 Devices = input.Devices.Devices.Count > 0 ? input.Devices.Devices : null,
                 RootfsPropagation =
                     mounts.Exists(static mount => mount.Options.Contains("shared") || mount.Options.Contains("rshared")) ? "shared" : null,

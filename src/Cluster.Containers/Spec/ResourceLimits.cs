@@ -50,16 +50,16 @@ internal static class ResourceLimits
     }
 
     /// <param name="resources">The resources derived from the requirements.</param>
-    /// <param name="limits">The additional limits that a standalone container may set.</param>
+    /// <param name="limits">The settings that play no part in scheduling.</param>
     /// <param name="rates">Its per-device I/O limits.</param>
-    public static OciResources With(OciResources resources, CgroupLimits limits, OciBlockIo? rates)
+    public static OciResources With(OciResources resources, CgroupLimits limits, OciBlockIo? rates, HostFacts host)
     {
         if (limits == CgroupLimits.None) return resources;
         OciCpu cpu = resources.Cpu
             ?? new OciCpu(limits.CpuQuota != 0 ? limits.CpuQuota : null, limits.CpuPeriod != 0 ? (ulong)limits.CpuPeriod : null);
         cpu = cpu with
         {
-            Shares = limits.CpuShares != 0 ? (ulong)limits.CpuShares : null,
+            Shares = limits.CpuShares != 0 && !host.MissingControllers.Contains(CgroupControllers.Cpu) ? (ulong)limits.CpuShares : null,
             Cpus = limits.Cpus.Length > 0 ? limits.Cpus : null,
             Mems = limits.MemoryNodes.Length > 0 ? limits.MemoryNodes : null,
         };
@@ -69,10 +69,10 @@ internal static class ResourceLimits
     /// <summary>
     /// Builds an update for a running container, in which removed limits must be set to unlimited explicitly.
     /// </summary>
-    public static OciResources Changed(ResourceRequirements requirements, CgroupLimits limits, OciBlockIo? rates, HostFacts host)
+    public static OciResources Changed(ResourceRequirements requirements, OciBlockIo? rates, HostFacts host)
     {
         const long none = -1;
-        OciResources wanted = With(Of(requirements, host, devices: []), limits, rates);
+        OciResources wanted = With(Of(requirements, host, devices: []), requirements.Cgroup, rates, host);
         return wanted with
         {
             Devices = [],

@@ -13,6 +13,9 @@ internal readonly record struct TreeUsage(long SizeBytes, DateTimeOffset Changed
     /// <summary>A container can nest directories without limit. What is deeper counts as changed now.</summary>
     private const int MaxDepth = 256;
 
+    /// <summary>The number of files and directories.</summary>
+    public long Entries { get; init; }
+
     /// <summary>Visits every entry, and follows no link. The root itself does not count: a mount may change it.</summary>
     public static TreeUsage Of(string path)
     {
@@ -36,7 +39,7 @@ internal readonly record struct TreeUsage(long SizeBytes, DateTimeOffset Changed
                 continue;
             }
 
-            sum = sum.Add(new TreeUsage(status.Blocks * BlockBytes, TimeOf(status.Changed)));
+            sum = sum.Add(new TreeUsage(status.Blocks * BlockBytes, TimeOf(status.Changed)) { Entries = 1 });
             if ((status.Mode & TypeMask) == DirectoryType)
             {
                 sum = sum.Add(Of(directory!, entry, buffer, depth + 1));
@@ -50,5 +53,8 @@ internal readonly record struct TreeUsage(long SizeBytes, DateTimeOffset Changed
         DateTimeOffset.FromUnixTimeSeconds(time.Seconds).AddTicks(time.Nanoseconds / NanosecondsPerTick);
 
     private TreeUsage Add(TreeUsage other) =>
-        new(SizeBytes + other.SizeBytes, ChangedAt > other.ChangedAt ? ChangedAt : other.ChangedAt);
+        new(SizeBytes + other.SizeBytes, ChangedAt > other.ChangedAt ? ChangedAt : other.ChangedAt)
+        {
+            Entries = Entries + other.Entries,
+        };
 }

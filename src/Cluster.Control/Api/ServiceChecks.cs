@@ -30,6 +30,7 @@ internal static class ServiceChecks
             ?? SecretVariables(view, spec)
             ?? MemberSettings(view, spec)
             ?? Checks(view, spec)
+            ?? Priority(view, spec)
             ?? AddedField.CheckLevel(spec.Container.AddedFields(), view.Cluster?.FeatureLevel ?? FeatureLevels.First)
             ?? Templates(spec.Container)
             ?? CronTimes.Validate(view, spec)
@@ -41,7 +42,27 @@ internal static class ServiceChecks
             ?? Csi.CsiVolumeCommands.CheckMounts(view, spec)
             ?? Ports(view, spec)) is { } error
             ? error
-            : ServiceBinding.Bind(view, WithStorableAppArmor(view, spec));
+            : ServiceBinding.Bind(view, WithStorableResources(view, WithStorableAppArmor(view, spec)));
+
+    /// <summary>Until the upgrade is complete, these settings do what they did in the release: nothing, or share the first GPUs.</summary>
+    private static ServiceSpec WithStorableResources(StoreView view, ServiceSpec spec)
+    {
+        if (view.Cluster is { FeatureLevel: >= FeatureLevels.Fourth } || !spec.Resources.NeedsFourthLevel()) return spec;
+        IEnumerable<string> devices = spec.Resources.Generic.Where(static one => one.IsDevice)
+            .SelectMany(static one => Enumerable.Range(0, (int)Math.Min(one.Amount, SpecLimits.MaxItems)).Select(index => $"{one.Kind}={index}"));
+        Privileges privileges = spec.Container.Privileges with { Devices = [.. spec.Container.Privileges.Devices, .. devices] };
+        ValueList<GenericResource> generic = [.. spec.Resources.Generic.Where(static one => !one.IsDevice)];
+        return spec with
+        {
+            Container = spec.Container with { Privileges = privileges },
+            Resources = spec.Resources with { Cgroup = CgroupLimits.None, LayerBytes = 0, Generic = generic },
+        };
+    }
+
+    private static ClusterError? Priority(StoreView view, ServiceSpec spec) =>
+        view.Cluster is not { FeatureLevel: >= FeatureLevels.Fourth } && spec.Placement.Priority != 0
+            ? FeatureLevels.TooLow("a service cannot have a priority")
+            : null;
 
     /// <summary>Older managers accept <c>apparmor=unconfined</c> without storing it, so it must not be refused during an upgrade.</summary>
     private static ServiceSpec WithStorableAppArmor(StoreView view, ServiceSpec spec)

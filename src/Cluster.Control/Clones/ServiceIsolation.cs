@@ -220,7 +220,7 @@ internal sealed class ServiceIsolation(IsolationContext clone)
 
         return service with
         {
-            Container = confined,
+            Container = confined with { OomScoreAdj = ContainerSpec.ExpendableOomScore },
         };
     }
 
@@ -236,6 +236,7 @@ internal sealed class ServiceIsolation(IsolationContext clone)
         return service with
         {
             Resources = resources,
+            Placement = service.Placement with { Priority = Math.Min(0, service.Placement.Priority) },
         };
     }
 

@@ -43,7 +43,8 @@ public static class NodeStatusUpdates
         if (transaction.Cluster is not { FeatureLevel: >= FeatureLevels.Third })
             description = description with { IdentifiesVolumes = false, IsPoolNearlyFull = false };
         if (transaction.Cluster is not { FeatureLevel: >= FeatureLevels.Third }) description = description with { Encryption = null };
-        if (transaction.Cluster is not { FeatureLevel: >= FeatureLevels.Fourth }) description = description with { FeatureLevel = 0 };
+        if (transaction.Cluster is not { FeatureLevel: >= FeatureLevels.Fourth })
+            description = description with { FeatureLevel = 0, Devices = [], Pressure = [] };
         if (description.Encryption is { } report) description = description with { Encryption = report with { EncryptingIncarnation = 0 } };
         if (transaction.Cluster is not { FeatureLevel: >= FeatureLevels.Third })
             description = description with { TaskObstacle = "", MissingControllers = [] };
@@ -114,7 +115,7 @@ public static class NodeStatusUpdates
             Inventory = description.Inventory.StorableAt(FeatureLevels.First),
             CopiesVolumes = false, SnapshotLack = "", IdentifiesVolumes = false,
             CsiDrivers = [], CsiBoot = "", IsPoolNearlyFull = false,
-            TaskObstacle = "", MissingControllers = [], FeatureLevel = 0,
+            TaskObstacle = "", MissingControllers = [], FeatureLevel = 0, Devices = [], Pressure = [],
         };
 
     /// <summary>Validates a node's description, which is untrusted both before and after the node joins.</summary>
@@ -127,7 +128,8 @@ public static class NodeStatusUpdates
             description.Encryption?.Obstacle ?? "",
             .. description.EngineLabels.Items.SelectMany(static label => (string[])[label.Key, label.Value]),
             .. description.Images, .. description.AllowedPrivileges,
-            .. description.Generic.SelectMany(static one => one.Names.Prepend(one.Kind)),
+            .. description.Generic.Concat(description.Devices).SelectMany(static one => one.Names.Prepend(one.Kind)),
+            .. description.Pressure.Select(static one => one.Cause),
             description.CsiBoot, .. description.CsiDrivers.SelectMany(static driver => driver.Texts()),
         ];
         long length = 10 * description.Generic.Count + 5 * (description.TcpPorts.Count + description.UdpPorts.Count);
@@ -137,6 +139,9 @@ public static class NodeStatusUpdates
         if (texts.Any(TextRules.IsObeyedByTerminals))
             return ClusterError.Invalid(
                 "the node's description contains control characters: check its labels, or join with another --name");
+        if (description.Pressure.CountBy(static one => one.Kind).Any(static kind => kind.Value > 1))
+            return ClusterError.Invalid("the node's description has one kind of pressure twice");
+        if (GenericResourceValidator.ValidateDevices(description.Devices) is { } unfit) return unfit;
         if (description.Inventory.Validate() is { } wrong) return wrong;
         if (description.Encryption is { Unreachable.Count: > NodeEncryption.MaxUnreachable })
             return ClusterError.Invalid($"a node may report at most {NodeEncryption.MaxUnreachable} unreachable nodes");

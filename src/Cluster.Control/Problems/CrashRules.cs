@@ -5,7 +5,7 @@ using TaskStatus = Cluster.Model.Objects.TaskStatus;
 
 namespace Cluster.Control.Problems;
 
-/// <summary>Finds services whose tasks are killed for memory, or keep exiting. <see cref="JobRules"/> covers jobs.</summary>
+/// <summary>Finds services whose tasks are killed for memory, are evicted, or keep exiting. <see cref="JobRules"/> covers jobs.</summary>
 internal static class CrashRules
 {
     /// <summary>A task has recovered after twice the time between its predecessors' exits, but no sooner than this.</summary>
@@ -22,13 +22,9 @@ internal static class CrashRules
             return null;
         }
 
-        TimeSpan duration = situation.Limits.EventDuration;
-        if (facts.LastOutOfMemory is not { } killed || situation.Now - killed.Status.Since >= duration)
+        if (facts.LastOutOfMemory is not { } killed || !IsRecent(situation, killed))
         {
-            // The task may have dropped out of the history. An update supersedes the event.
-            ProblemRecord? known = situation.Known(ProblemKinds.OutOfMemory, service.Id);
-            bool isOpen = situation.Now - known?.Since < duration && service.Revision.At <= known?.Since;
-            return isOpen ? Symptom.Keep(known) : null;
+            return KeepEvent(situation, service, ProblemKinds.OutOfMemory);
         }
 
         string name = service.Spec.Name;
@@ -43,6 +39,29 @@ internal static class CrashRules
         return Symptom
             .Of(ProblemKinds.OutOfMemory, service)
             .Says($"a task of service {name} ran out of memory", reason, command) with
+        {
+            Grace = service.Update is { IsGoingOn: true } ? UpdateGrace : TimeSpan.Zero,
+            Causes = [.. DeployRules.AsCause(facts)],
+        };
+    }
+
+    public static Symptom? FindEviction(Situation situation, ServiceFacts facts)
+    {
+        ServiceRecord service = facts.Service;
+        if (service.Job is not null)
+        {
+            return null;
+        }
+
+        if (facts.LastEvicted is not { } evicted || !IsRecent(situation, evicted))
+        {
+            return KeepEvent(situation, service, ProblemKinds.TaskEvicted);
+        }
+
+        string name = service.Spec.Name;
+        return Symptom
+            .Of(ProblemKinds.TaskEvicted, service)
+            .Says($"a task of service {name} was evicted", evicted.Status.Error, $"cluster explain {name}") with
         {
             Grace = service.Update is { IsGoingOn: true } ? UpdateGrace : TimeSpan.Zero,
             Causes = [.. DeployRules.AsCause(facts)],
@@ -66,6 +85,9 @@ internal static class CrashRules
         IEnumerable<string> memory = looping.Any(static slot => ServiceFacts.IsOutOfMemory(slot.LastEnded))
             ? [facts.IdOf(ProblemKinds.OutOfMemory)]
             : [];
+        IEnumerable<string> eviction = looping.Any(static slot => slot.LastEnded?.Status.Cause == TaskCause.Evicted)
+            ? [facts.IdOf(ProblemKinds.TaskEvicted)]
+            : [];
         string name = service.Spec.Name;
         return Symptom
             .Of(ProblemKinds.CrashLoop, service)
@@ -77,7 +99,7 @@ internal static class CrashRules
             ) with
         {
             Grace = situation.HasMaintenance ? situation.Limits.MaintenanceTimeout : TimeSpan.Zero,
-            Causes = [.. DeployRules.AsCause(facts), .. memory, .. nodes],
+            Causes = [.. DeployRules.AsCause(facts), .. memory, .. eviction, .. nodes],
         };
     }
 
@@ -89,6 +111,18 @@ internal static class CrashRules
             { Status.Error.Length: > 0 } => ended.Status.Error,
             _ => ended.Status.Message,
         };
+
+    private static bool IsRecent(Situation situation, TaskRecord ended) =>
+        situation.Now - ended.Status.Since < situation.Limits.EventDuration;
+
+    /// <summary>The task may have dropped out of the history. An update supersedes the event.</summary>
+    private static Symptom? KeepEvent(Situation situation, ServiceRecord service, string kind)
+    {
+        ProblemRecord? known = situation.Known(kind, service.Id);
+        bool isOpen =
+            situation.Now - known?.Since < situation.Limits.EventDuration && service.Revision.At <= known?.Since;
+        return isOpen ? Symptom.Keep(known) : null;
+    }
 
     private static bool IsLooping(SlotHealth slot, ClusterTime now)
     {

@@ -2,7 +2,7 @@ using Cluster.Model.Problems;
 
 namespace Cluster.Control.Problems;
 
-/// <summary>Finds nodes that are down, cannot start tasks, or run out of disk space or CPU.</summary>
+/// <summary>Finds nodes that are down, cannot start tasks, are under pressure, or run out of disk space or CPU.</summary>
 internal static class NodeRules
 {
     /// <summary>A disk must be this many percentage points below a limit to count as below it again.</summary>
@@ -21,6 +21,7 @@ internal static class NodeRules
             yield return FindDown(situation, node);
             yield return FindFullDisk(situation, node);
             yield return FindObstacle(situation, node);
+            yield return FindPressure(node);
             yield return FindHighCpu(situation, node);
         }
     }
@@ -116,6 +117,25 @@ internal static class NodeRules
                 $"the volume pool of node {node.Name} is filling up",
                 "less than 10% of it is free; remove snapshots, free disk space, or move a volume to another node",
                 "cluster volume ls"
+            );
+    }
+
+    /// <summary>The node decides when pressure begins and ends.</summary>
+    private static Symptom? FindPressure(NodeRecord node)
+    {
+        ValueList<NodePressure> pressure = node.Description.Pressure;
+        if (node.Status.State == NodeState.Down || pressure.IsEmpty)
+        {
+            return null;
+        }
+
+        string resources = string.Join(" and ", pressure.Select(static one => one.Resource));
+        return Symptom
+            .Of(ProblemKinds.NodePressure, node)
+            .Says(
+                $"node {node.Name} is under {resources} pressure",
+                string.Join("; ", pressure.Select(static one => one.Cause)),
+                "cluster top --no-stream"
             );
     }
 

@@ -110,6 +110,7 @@ public sealed class ProblemLoop(StoreView start)
             .. OfServices(JobRules.FindFailure),
             .. OfServices(DeployRules.FindFailure),
             .. OfServices(CrashRules.FindOutOfMemory),
+            .. OfServices(CrashRules.FindEviction),
             .. OfServices(CrashRules.FindCrashLoop),
             .. OfServices(ReplicaRules.Find),
             .. MemberRules.Find(situation),

@@ -61,6 +61,9 @@ internal sealed class ServiceFacts
     /// <summary>The last task of the current version that the kernel has killed for memory, or null.</summary>
     public TaskRecord? LastOutOfMemory { get; private set; }
 
+    /// <summary>The last task of the current version that its node has evicted, or null.</summary>
+    public TaskRecord? LastEvicted { get; private set; }
+
     public int TaskCount { get; private set; }
 
     public static bool IsOutOfMemory(TaskRecord? task) =>
@@ -82,6 +85,12 @@ internal sealed class ServiceFacts
         if (isLater && task.Template == Service.Template && IsOutOfMemory(task))
         {
             LastOutOfMemory = task;
+        }
+
+        bool isEvicted = task is { Status.Cause: TaskCause.Evicted } && task.Template == Service.Template;
+        if (isEvicted && (LastEvicted is null || task.Status.Since > LastEvicted.Status.Since))
+        {
+            LastEvicted = task;
         }
     }
 }

@@ -115,6 +115,8 @@ internal sealed class RunningAgent : IAgentRole
                     IsPoolNearlyFull = poolAlarm.Update(volumeEngine.PoolSpace),
                     AllowedPrivileges = options.Allowed.ToValueList(),
                     Generic = options.Generic,
+                    Devices = options.Allowed.Contains(AllowedPrivileges.Devices) ? ContainerEngine.FindDevices() : [],
+                    Pressure = engine.Guard.Pressure,
                     Images = checks.Obstacles.IsContainerdAtFault ? _images.Last : await _images.ListAsync(ct),
                     TaskObstacle = checks.Obstacles.Text,
                     MissingControllers = engine.MissingControllers,
@@ -140,6 +142,7 @@ internal sealed class RunningAgent : IAgentRole
         _csi.Changed += _host.DescribeNow;
         network.EncryptionChanged += _host.DescribeNow;
         checks.Obstacles.Changed += _host.DescribeNow;
+        engine.Guard.Changed += _host.DescribeNow;
         volumeEngine.InventoryChanged += _host.DescribeNow;
         containers.TellManagers = _host.DescribeNow;
         engine.ClusterImages = new ClusterImages(
@@ -238,6 +241,7 @@ internal sealed class RunningAgent : IAgentRole
         _volumeEngine.InventoryChanged -= _host.DescribeNow;
         _network.EncryptionChanged -= _host.DescribeNow;
         _checks.Obstacles.Changed -= _host.DescribeNow;
+        _engine.Guard.Changed -= _host.DescribeNow;
         _containers.TellManagers = null;
         _engine.ClusterImages = null;
         _engine.NeededImages.OpenChannel = null;

@@ -135,6 +135,8 @@ export default {
   'Hide values': 'Werte verbergen',
   'high CPU usage': 'hohe CPU-Auslastung',
   'broken path': 'Pfad gestört',
+  'node under pressure': 'Knoten überlastet',
+  'task evicted': 'Task verdrängt',
   'Paths between nodes': 'Pfade zwischen Knoten',
   'From / to': 'Von / nach',
   'ok': 'ok',

@@ -1,3 +1,4 @@
+using Cluster.Model.Parsing;
 using Cluster.Model.Specs;
 
 namespace Cluster.DockerFormat.Reading;
@@ -24,6 +25,9 @@ public static class CgroupReader
             .. ReadRates(json, "BlkioDeviceWriteIOps", DeviceRateKind.WriteOperations),
         ],
     };
+
+    public static long ReadLayerBytes(JsonFields json) => json.Map("StorageOpt").Items
+        .Select(static option => StorageOptionSyntax.Parse($"{option.Key}={option.Value}").OrRefuse("StorageOpt")).LastOrDefault();
 
     private static IEnumerable<DeviceRate> ReadRates(JsonFields json, string name, DeviceRateKind kind, string rate = "Rate") =>
         json.Objects(name).Select(device => new DeviceRate(kind, device.Text("Path"), device.Number(rate)));

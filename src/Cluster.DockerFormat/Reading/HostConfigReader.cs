@@ -51,11 +51,12 @@ public static class HostConfigReader
                 Reservations = new Resources(0, json.Number("MemoryReservation")),
                 SwapBytes = ReadSwap(json),
                 PidsLimit = Math.Max(0, json.Number("PidsLimit")), // -1 is Docker's word for unlimited
+                Cgroup = CgroupReader.Read(json),
+                LayerBytes = CgroupReader.ReadLayerBytes(json),
             },
             HasHostUts = hasHostUts,
             HasPrivateCgroups = json.Text("CgroupnsMode").Length > 0,
             DeviceRules = json.Texts("DeviceCgroupRules"),
-            Cgroup = CgroupReader.Read(json),
             LogDriver = ReadLog(json.Object("LogConfig")),
             Network = NodeNetworks.ModeOf(json.Text("NetworkMode")) ?? NetworkMode.Bridge,
             NetworkOf = OtherIn(json.Text("NetworkMode")),

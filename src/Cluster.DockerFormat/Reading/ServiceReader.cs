@@ -112,6 +112,8 @@ public static class ServiceReader
             Generic = [.. reservations.Objects("GenericResources").Select(ReadGeneric)],
             PidsLimit = limits.Number("Pids"),
             SwapBytes = json.NumberOrNull("SwapBytes"),
+            Cgroup = CgroupReader.Read(json.Object("Cgroup")),
+            LayerBytes = CgroupReader.ReadLayerBytes(json),
         };
     }
 
@@ -137,6 +139,7 @@ public static class ServiceReader
         Constraints = json.Texts("Constraints"),
         SpreadOver = [.. json.Objects("Preferences").Select(preference => preference.Object("Spread").Text("SpreadDescriptor"))],
         MaxReplicasPerNode = json.Count("MaxReplicas"),
+        Priority = json.Count("Priority"),
         Platforms = [.. json.Objects("Platforms").Select(platform => new ImagePlatform(platform.Text("OS"), platform.Text("Architecture")))],
     };
 

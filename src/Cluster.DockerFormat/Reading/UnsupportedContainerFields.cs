@@ -23,7 +23,6 @@ public static class UnsupportedContainerFields
             ("IOMaximumIOps", OfWindows),
             ("KernelMemory", "kernel memory counts towards Memory: limit that"),
             ("KernelMemoryTCP", "kernel memory counts towards Memory: limit that"),
-            ("StorageOpt", "a container's writable layer has no size limit: use a volume on a device of the size you need"),
         ],
         OfConfig =
         [

@@ -8,7 +8,7 @@ internal static class ComposeContainer
 {
     private const int ShortIdLength = 12;
 
-    /// <summary>Settings that services lack, and that only tune performance or accounting.</summary>
+    /// <summary>Settings that only tune performance or accounting on the old machine.</summary>
     private static readonly string[] Tuning =
     [
         "Annotations",

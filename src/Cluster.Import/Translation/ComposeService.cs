@@ -134,14 +134,15 @@ internal sealed class ComposeService(StackBuilder stack, JsonObject[] project, D
 
     private ResourceRequirements ResourcesOf(StandaloneSpec spec)
     {
-        ResourceRequirements resources = spec.Resources;
+        CgroupLimits cgroup = spec.Resources.Cgroup;
+        ResourceRequirements resources = spec.Resources with { Cgroup = CgroupLimits.None };
         long memory = resources.Limits.MemoryBytes;
-        if (spec.Cgroup.CpuQuota > 0)
+        if (cgroup.CpuQuota > 0)
         {
-            long period = spec.Cgroup.CpuPeriod > 0 ? spec.Cgroup.CpuPeriod : DefaultCpuPeriodMicroseconds;
+            long period = cgroup.CpuPeriod > 0 ? cgroup.CpuPeriod : DefaultCpuPeriodMicroseconds;
             resources = resources with
             {
-                Limits = new Resources(spec.Cgroup.CpuQuota * CpuCount.NanosPerCpu / period, memory),
+                Limits = new Resources(cgroup.CpuQuota * CpuCount.NanosPerCpu / period, memory),
             };
         }
 

@@ -40,11 +40,16 @@ internal static class FieldTable
             ["Ulimit"] = new("name soft hard"),
             ["FileReference"] = new("kind name id target uid gid mode"),
             ["HealthCheck"] = new("test interval_ticks timeout_ticks retries start_period_ticks start_interval_ticks"),
-            ["ResourceRequirements"] = new("limits reservations pids_limit swap_bytes", host: "generic"),
+            ["ResourceRequirements"] = new(
+                "limits reservations pids_limit swap_bytes cgroup layer_bytes",
+                host: "generic"
+            ),
+            ["CgroupSettings"] = new("cpus memory_nodes io_weight io_limits", host: "cpu_shares cpu_period cpu_quota"),
+            ["IoLimit"] = new("kind device rate"),
             ["Resources"] = new("nano_cpus memory_bytes"),
             ["GenericResource"] = new("kind amount names"),
             ["RestartPolicy"] = new("condition delay_ticks max_attempts window_ticks"),
-            ["Placement"] = new("constraints spread_over max_replicas_per_node platforms"),
+            ["Placement"] = new("constraints spread_over max_replicas_per_node platforms priority"),
             ["ImagePlatform"] = new("os architecture"),
             ["PortSpec"] = new("protocol target_port published_port mode client_affinity local_only loopback_only"),
             ["LogDriver"] = new("name options"),

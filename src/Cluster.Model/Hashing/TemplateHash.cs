@@ -61,8 +61,34 @@ public static class TemplateHash
             hash.Add(added.Value.ToString());
         }
 
+        if (resources.Cgroup != CgroupLimits.None) AddCgroup(hash, resources.Cgroup);
+        if (resources.LayerBytes != 0) AddLayerLimit(hash, resources.LayerBytes);
         UInt128 id = BinaryPrimitives.ReadUInt128BigEndian(hash.Finish());
         return new TemplateId(id == UInt128.Zero ? UInt128.One : id);
+    }
+
+    private static void AddCgroup(CanonicalHash hash, CgroupLimits limits)
+    {
+        hash.Add("cgroup");
+        hash.Add(limits.CpuShares);
+        hash.Add(limits.CpuPeriod);
+        hash.Add(limits.CpuQuota);
+        hash.Add(limits.Cpus);
+        hash.Add(limits.MemoryNodes);
+        hash.Add((long)limits.IoWeight);
+        hash.Add((long)limits.DeviceRates.Count);
+        foreach (DeviceRate rate in limits.DeviceRates)
+        {
+            hash.Add((long)rate.Kind);
+            hash.Add(rate.Device);
+            hash.Add(rate.Rate);
+        }
+    }
+
+    private static void AddLayerLimit(CanonicalHash hash, long bytes)
+    {
+        hash.Add("layer limit");
+        hash.Add(bytes);
     }
 
     private static void AddOrigin(CanonicalHash hash, OneOffOrigin origin)

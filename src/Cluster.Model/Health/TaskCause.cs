@@ -52,6 +52,9 @@ public enum TaskCause : byte
 
     /// <summary>A member gets a node as soon as the previous task of its slot has released its address or its place.</summary>
     AwaitingPredecessor = 18,
+
+    /// <summary>Its node stopped it, because it used too much memory, disk space or processes. The error says which.</summary>
+    Evicted = 19,
 }
 
 /// <summary>The leader's decision on a task with <see cref="TaskCause.AwaitingRestart"/>. The numbers are stored.</summary>

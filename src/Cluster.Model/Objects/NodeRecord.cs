@@ -49,6 +49,15 @@ public sealed record NodeDescription
     /// <summary>The generic resources that the node's operator declared, by kind.</summary>
     public ValueList<GenericResource> Generic { get; init; } = [];
 
+    /// <summary>The CDI devices that tasks can reserve by count. Stored from <see cref="FeatureLevels.Fourth"/> on, like the next.</summary>
+    public ValueList<GenericResource> Devices { get; init; } = [];
+
+    /// <summary>The resources that are running out, in the order of their kinds.</summary>
+    public ValueList<NodePressure> Pressure { get; init; } = [];
+
+    /// <summary>Returns the generic resource or the devices of this kind, or null.</summary>
+    public GenericResource? FindGeneric(string kind) => Generic.Concat(Devices).FirstOrDefault(one => one.Kind == kind);
+
     public string EngineVersion { get; init; } = "";
 
     public Labels EngineLabels { get; init; } = Labels.Empty;

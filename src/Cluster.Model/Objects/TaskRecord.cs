@@ -110,6 +110,13 @@ public sealed record TaskRecord
         init => _rare = value == _rare.HasPrimaryInGroup ? _rare : _rare with { HasPrimaryInGroup = value };
     }
 
+    /// <summary>Whether its place went to a task with a higher priority. Stored since <see cref="FeatureLevels.Fourth"/>.</summary>
+    public bool WasPreempted
+    {
+        get => _rare.WasPreempted;
+        init => _rare = value == _rare.WasPreempted ? _rare : _rare with { WasPreempted = value };
+    }
+
     /// <summary>Whether the task is meant to run, runs, and fails none of its checks.</summary>
     public bool IsReady => DesiredState == TaskState.Running && Status.IsReady;
 
@@ -155,7 +162,7 @@ public sealed record TaskRecord
     private sealed record RareFields(
         NodeId SlotNode = default, ClusterTime StartAfter = default, int EndedBefore = 0, ClusterTime FirstEndedAt = default,
         ValueList<HostPort> HostPorts = default, ValueList<GenericResource> Generic = default,
-        ValueList<Model.Volumes.ExpectedVolume> Volumes = default, string Hold = "", bool HasPrimaryInGroup = false)
+        ValueList<Model.Volumes.ExpectedVolume> Volumes = default, string Hold = "", bool HasPrimaryInGroup = false, bool WasPreempted = false)
     {
         public static readonly RareFields None = new();
     }
@@ -187,6 +194,9 @@ public sealed record TaskStatus
 
     /// <summary>The start of the error of a task that gets a node as soon as its volume has moved.</summary>
     public const string AwaitingVolume = "waits for its volume";
+
+    /// <summary>Describes a task with <see cref="TaskRecord.WasPreempted"/>.</summary>
+    public const string Preempted = "preempted by a task with a higher priority";
 
     public static readonly TaskStatus New = new();
 

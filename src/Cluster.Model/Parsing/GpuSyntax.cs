@@ -6,6 +6,9 @@ namespace Cluster.Model.Parsing;
 /// <summary>Translates Docker's <c>--gpus</c> into Container Device Interface names.</summary>
 public static class GpuSyntax
 {
+    /// <summary>The CDI kind of the GPUs that Docker's options mean.</summary>
+    public const string Kind = "nvidia.com/gpu";
+
     private const string All = "all", Device = "device=";
 
     /// <param name="text"><c>all</c>, a count, or <c>device=0,2</c>. Quotes are accepted, because the Docker CLI
@@ -22,7 +25,7 @@ public static class GpuSyntax
     }
 
     /// <summary>Returns a name such as <c>nvidia.com/gpu=0</c>.</summary>
-    public static string NameOf(string id) => "nvidia.com/gpu=" + id;
+    public static string NameOf(string id) => $"{Kind}={id}";
 
     /// <param name="count">A negative count means all.</param>
     public static ValueList<string> First(int count) =>

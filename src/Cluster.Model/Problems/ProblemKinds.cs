@@ -7,6 +7,7 @@ public static class ProblemKinds
     public const string NodeCannotStartTasks = "node-cannot-start-tasks";
     public const string DiskFilling = "disk-filling";
     public const string HighCpu = "high-cpu";
+    public const string NodePressure = "node-pressure";
     public const string BrokenPath = "broken-path";
     public const string QuorumAtRisk = "quorum-at-risk";
 
@@ -19,6 +20,7 @@ public static class ProblemKinds
     public const string OperationHeld = "operation-held";
     public const string MembersShareNode = "members-share-node";
     public const string OutOfMemory = "out-of-memory";
+    public const string TaskEvicted = "task-evicted";
     public const string FailingRequests = "failing-requests";
     public const string FailingTask = "failing-task";
     public const string DeployFailed = "deploy-failed";
@@ -42,6 +44,7 @@ public static class ProblemKinds
         NodeCannotStartTasks,
         DiskFilling,
         HighCpu,
+        NodePressure,
         BrokenPath,
         QuorumAtRisk,
         MissingReplicas,
@@ -50,6 +53,7 @@ public static class ProblemKinds
         OperationHeld,
         MembersShareNode,
         OutOfMemory,
+        TaskEvicted,
         FailingRequests,
         FailingTask,
         DeployFailed,

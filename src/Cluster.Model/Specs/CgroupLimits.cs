@@ -1,8 +1,6 @@
 namespace Cluster.Model.Specs;
 
-/// <summary>
-/// The cgroup settings of a standalone container beyond <see cref="ResourceRequirements"/>. 0 and empty mean unset.
-/// </summary>
+/// <summary>The cgroup settings that play no part in scheduling. 0 and empty mean unset.</summary>
 public sealed record CgroupLimits
 {
     public static readonly CgroupLimits None = new();

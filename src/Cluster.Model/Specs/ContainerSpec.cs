@@ -9,6 +9,9 @@ public sealed record ContainerSpec
     /// <summary>Docker's keyword for the address at which a container reaches its node.</summary>
     public const string HostGateway = "host-gateway";
 
+    /// <summary>The <see cref="OomScoreAdj"/> of builds and clones: a node that lacks memory stops these first.</summary>
+    public const int ExpendableOomScore = 1000;
+
     /// <summary>An image reference as the user gave it, such as <c>lab/web:1</c>.</summary>
     public required string Image { get; init; }
 

@@ -30,6 +30,11 @@ public sealed record Placement
     /// <summary>0 is unlimited.</summary>
     public int MaxReplicasPerNode { get; init; }
 
+    /// <summary>
+    /// Tasks with a higher priority get room first, and preempt those with a lower one. Stored from <see cref="FeatureLevels.Fourth"/> on.
+    /// </summary>
+    public int Priority { get; init; }
+
     /// <summary>The platforms of the container's image, resolved together with its digest. Empty means any.</summary>
     public ValueList<ImagePlatform> Platforms { get; init; } = [];
 }

@@ -22,4 +22,12 @@ public sealed record ResourceRequirements
 
     /// <summary>Swap beyond the memory limit; -1 is unlimited. Null means no swap.</summary>
     public long? SwapBytes { get; init; }
+
+    public CgroupLimits Cgroup { get; init; } = CgroupLimits.None;
+
+    /// <summary>The most that the container may write outside its mounts; 0 is unlimited.</summary>
+    public long LayerBytes { get; init; }
+
+    /// <summary>Whether it has a setting that managers and nodes below <see cref="FeatureLevels.Fourth"/> do not know.</summary>
+    public bool NeedsFourthLevel() => Cgroup != CgroupLimits.None || LayerBytes > 0 || Generic.Any(static one => one.IsDevice);
 }

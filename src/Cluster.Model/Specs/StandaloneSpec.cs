@@ -16,9 +16,6 @@ public sealed record StandaloneSpec
     /// </summary>
     public ResourceRequirements Resources { get; init; } = new();
 
-    /// <summary>Further limits, which the cluster does not need to know.</summary>
-    public CgroupLimits Cgroup { get; init; } = CgroupLimits.None;
-
     public LogDriver? LogDriver { get; init; }
 
     public NetworkMode Network { get; init; }

@@ -14,16 +14,24 @@ public static class GenericResourceValidator
     public static ClusterError? ValidateWanted(ValueList<GenericResource> resources) =>
         resources.FirstOrDefault(static one => !one.Names.IsEmpty) is { } named
             ? ClusterError.Invalid($"generic resource '{named}' has names: a service reserves an amount, such as {named.Kind}=1")
-            : Validate(resources);
+            : Validate(resources, static one => one.IsDevice ? IsDeviceKind(one.Kind) : TextRules.IsObjectName(one.Kind));
 
-    public static ClusterError? Validate(ValueList<GenericResource> resources)
+    /// <summary>Handles the resources that a node's operator declares.</summary>
+    public static ClusterError? Validate(ValueList<GenericResource> resources) => Validate(resources, static one => TextRules.IsObjectName(one.Kind));
+
+    /// <summary>Handles the CDI devices that a node has found.</summary>
+    public static ClusterError? ValidateDevices(ValueList<GenericResource> devices) => Validate(devices, static one => IsDeviceKind(one.Kind));
+
+    private static bool IsDeviceKind(string kind) => kind.Split('/') is [_, _] parts && parts.All(TextRules.IsObjectName);
+
+    private static ClusterError? Validate(ValueList<GenericResource> resources, Func<GenericResource, bool> hasValidKind)
     {
         if (resources.Count > MaxKinds)
             return ClusterError.Invalid($"{resources.Count} kinds of generic resources are too many (at most {MaxKinds})");
         HashSet<string> kinds = new(StringComparer.OrdinalIgnoreCase);
         foreach (GenericResource one in resources)
         {
-            if (!TextRules.IsObjectName(one.Kind))
+            if (!hasValidKind(one))
                 return ClusterError.Invalid($"generic resource '{one.Kind}' is not allowed: {TextRules.ObjectNameForm}");
             if (!kinds.Add(one.Kind)) return ClusterError.Invalid($"generic resource '{one.Kind}' is given twice: give one amount of it");
             if ((one.Names.IsEmpty && one.Amount is < 1 or > MaxAmount) || one.Names.Count > SpecLimits.MaxItems)

@@ -72,9 +72,13 @@ public static class ServiceSpecValidator
         if (resources.SwapBytes is < -1) return ClusterError.Invalid($"swap {resources.SwapBytes} is negative: -1 is unlimited");
         if (resources is { SwapBytes: not null, Limits.MemoryBytes: 0 })
             return ClusterError.Invalid("a swap limit needs a memory limit: set that too");
+        if (resources.LayerBytes is not 0 and < SpecLimits.MinLayerBytes)
+            return ClusterError.Invalid(
+                $"storage size {resources.LayerBytes} is not allowed: at least {ByteSize.Format(SpecLimits.MinLayerBytes)}, or 0 for no limit");
         return Amount("limit", resources.Limits)
             ?? Amount("reservation", resources.Reservations)
             ?? GenericResourceValidator.ValidateWanted(resources.Generic)
+            ?? CgroupLimitsValidator.Validate(resources.Cgroup, resources.Limits)
             ?? NotAbove("memory", resources.Reservations.MemoryBytes, resources.Limits.MemoryBytes, ByteSize.Format)
             ?? NotAbove("CPUs", resources.Reservations.NanoCpus, resources.Limits.NanoCpus, CpuCount.Format);
     }
@@ -106,6 +110,8 @@ public static class ServiceSpecValidator
     {
         if (placement.MaxReplicasPerNode < 0)
             return ClusterError.Invalid($"{placement.MaxReplicasPerNode} replicas per node are not allowed: 0 is unlimited");
+        if (placement.Priority is < -SpecLimits.MaxPriority or > SpecLimits.MaxPriority)
+            return ClusterError.Invalid($"priority {placement.Priority} is not allowed: {-SpecLimits.MaxPriority} to {SpecLimits.MaxPriority}");
         if (TextRules.Texts("constraints", placement.Constraints) is { } size) return size;
         Result<IReadOnlyList<ConstraintExpression>> constraints = ConstraintExpression.ParseAll(placement.Constraints);
         if (constraints.Error is { } wrong) return wrong;

@@ -30,4 +30,8 @@ public static class SpecLimits
 
     /// <summary>The maximum total size of the secrets and configs deployed with one stack, in bytes.</summary>
     public const int MaxStackSecretBytes = 3 << 20;
+
+    public const long MinLayerBytes = 1 << 20;
+
+    public const int MaxPriority = 1000;
 }

@@ -39,7 +39,6 @@ public static class StandaloneSpecValidator
             Network = spec.Network,
             Networks = [.. spec.Networks.Select(WithShortNames)],
         })
-        ?? CgroupLimitsValidator.Validate(spec.Cgroup, spec.Resources.Limits)
         ?? Domain(spec.DomainName)
         ?? HostUts(spec)
         ?? DeviceRules(spec.DeviceRules)

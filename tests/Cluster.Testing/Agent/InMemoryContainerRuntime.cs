@@ -136,7 +136,7 @@ public sealed class InMemoryContainerRuntime(SimulatedMachine machine, TimeProvi
 
     public Task ResumeAsync(TaskId taskId, CancellationToken ct) => BeginAsync("resume", taskId, ct);
 
-    public Task LimitAsync(TaskId taskId, ResourceRequirements resources, CgroupLimits cgroup, CancellationToken ct) =>
+    public Task LimitAsync(TaskId taskId, ResourceRequirements resources, CancellationToken ct) =>
         BeginAsync("limit", taskId, ct);
 
     /// <summary>That of every image.</summary>

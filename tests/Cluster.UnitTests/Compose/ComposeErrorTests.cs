@@ -8,7 +8,7 @@ public sealed class ComposeErrorTests
     private readonly ComposeDirectory _directory = new();
 
     [Theory]
-    [InlineData("prots: [80]", "services.web.prots: unknown key 'prots': did you mean ports?; you can use build, cap_add, cap_drop, ")]
+    [InlineData("prots: [80]", "services.web.prots: unknown key 'prots': did you mean ports?; you can use blkio_config, build, cap_add, ")]
     [InlineData("devices: [fuse]", "services.web.devices[0]: device 'fuse' is not allowed: write PATH")]
     [InlineData("security_opt: ['seccomp:mine.json']", "services.web.security_opt[0]: no such file /srv/app/mine.json")]
     [InlineData("security_opt: ['seccomp:{}']", "services.web.security_opt[0]: seccomp profile: defaultAction: it is missing: one of SCMP_ACT_ALLOW")]

@@ -34,13 +34,21 @@ public sealed class PrivilegeSectionTests
 
     [Theory]
     [InlineData("gpus: all", "nvidia.com/gpu=all")]
-    [InlineData(
-        "deploy: {resources: {reservations: {devices: [{driver: nvidia, count: 2, capabilities: [gpu]}]}}}",
-        "nvidia.com/gpu=0 nvidia.com/gpu=1")]
     [InlineData("deploy: {resources: {reservations: {devices: [{device_ids: ['3'], capabilities: [gpu]}]}}}", "nvidia.com/gpu=3")]
     [InlineData("deploy: {resources: {reservations: {devices: [{driver: cdi, device_ids: [acme.com/fpga=a]}]}}}", "acme.com/fpga=a")]
     public void Names_devices_as_the_device_interface_does(string keys, string devices) =>
         Assert.Equal(devices.Split(' '), Only($"services: {{web: {{image: a, {keys}}}}}").Container.Privileges.Devices);
+
+    [Fact]
+    public void A_count_of_GPUs_is_a_reservation_and_names_no_device()
+    {
+        ServiceSpec web = Only(
+            "services: {web: {image: a, deploy: {resources: {reservations: {devices: [{driver: nvidia, count: 2, capabilities: [gpu]}]}}}}}");
+
+        Assert.Empty(web.Container.Privileges.Devices);
+        GenericResource reserved = Assert.Single(web.Resources.Generic);
+        Assert.Equal(("nvidia.com/gpu", 2), (reserved.Kind, reserved.Count));
+    }
 
     private ServiceSpec Only(string text) => Assert.Single(_directory.Stack(text).Services);
 }

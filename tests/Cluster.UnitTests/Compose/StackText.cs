@@ -81,7 +81,7 @@ internal static class StackText
 
     /// <summary>Whether each of its properties is worth a word of its own.</summary>
     private static bool IsGroup(object value) => value is ContainerSpec or Resources or HealthCheck or VolumeStorage or JobSchedule or UpdatePolicy
-        or RestartPolicy or Placement or ResourceRequirements or Privileges or DnsSpec;
+        or RestartPolicy or Placement or ResourceRequirements or Privileges or DnsSpec or CgroupLimits;
 
     private static string Text(object? value) => value switch
     {
@@ -106,6 +106,7 @@ internal static class StackText
         ScalingTargets targets => ScalingSyntax.Format(targets),
         ScheduledReplicas entry => Text(ScalingSyntax.Format(entry)),
         Ulimit limit => $"{limit.Name}={limit.Soft}:{limit.Hard}",
+        DeviceRate rate => $"{Text(rate.Kind)}:{rate.Device}={rate.Rate}",
         LogDriver log => $"{log.Name} {Text(log.Options)}".TrimEnd(),
         AuxiliaryAddress other => $"{other.Name}={other.Address}",
         IEnumerable list => list.Cast<object>().Any() ? string.Join(' ', list.Cast<object>().Select(Text)) : "none",

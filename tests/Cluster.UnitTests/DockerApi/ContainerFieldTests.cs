@@ -83,6 +83,7 @@ public sealed class ContainerFieldTests
         [HostConfig + "Runtime"] = "\"runc\"",
         [HostConfig + "SecurityOpt"] = """["no-new-privileges"]""",
         [HostConfig + "ShmSize"] = "1048576",
+        [HostConfig + "StorageOpt"] = """{"size":"1073741824"}""",
         [HostConfig + "Sysctls"] = """{"net.core.somaxconn":"1024"}""",
         [HostConfig + "Tmpfs"] = """{"/run":"size=3M,exec","/tmp":""}""",
         [HostConfig + "UTSMode"] = "\"host\"",
@@ -127,7 +128,6 @@ public sealed class ContainerFieldTests
         [HostConfig + "PidMode"] = "\"other\"",
         [HostConfig + "ReadonlyPaths"] = "[]",
         [HostConfig + "Runtime"] = "\"kata\"",
-        [HostConfig + "StorageOpt"] = """{"size":"1G"}""",
         [HostConfig + "UsernsMode"] = "\"private\"",
         [HostConfig + "VolumeDriver"] = "\"rexray\"",
     };

@@ -91,11 +91,12 @@ public sealed class LocalContainerReaderTests
         Resources = new ResourceRequirements
         {
             Limits = new Resources(500_000_000, 64 << 20), Reservations = new Resources(0, 32 << 20), SwapBytes = 1 << 20, PidsLimit = 100,
-        },
-        Cgroup = new CgroupLimits
-        {
-            CpuShares = 512, CpuPeriod = 50_000, CpuQuota = 25_000, Cpus = "0-1", MemoryNodes = "0", IoWeight = 300,
-            DeviceRates = [new DeviceRate(DeviceRateKind.Weight, "/dev/sda", 300), new DeviceRate(DeviceRateKind.ReadBytes, "/dev/sda", 1024)],
+            LayerBytes = 2L << 30,
+            Cgroup = new CgroupLimits
+            {
+                CpuShares = 512, CpuPeriod = 50_000, CpuQuota = 25_000, Cpus = "0-1", MemoryNodes = "0", IoWeight = 300,
+                DeviceRates = [new DeviceRate(DeviceRateKind.Weight, "/dev/sda", 300), new DeviceRate(DeviceRateKind.ReadBytes, "/dev/sda", 1024)],
+            },
         },
         VolumesFrom = ["db:ro"],
         PublishesAll = true,

@@ -8,6 +8,7 @@ internal sealed class PlacementFlags : SpecFlags
     private readonly ListFlag _constraints;
     private readonly ListFlag _preferences;
     private readonly Option<int?> _maxPerNode;
+    private readonly Option<int?> _priority;
 
     public PlacementFlags(bool isUpdate)
         : base(isUpdate)
@@ -17,6 +18,7 @@ internal sealed class PlacementFlags : SpecFlags
         _preferences = List(
             "--placement-pref", "Spread tasks evenly over the values of a label: spread=node.labels.rack", "placement preference", "as it was given");
         _maxPerNode = Number("--replicas-max-per-node", "Maximum number of tasks on one node (default: 0, unlimited)");
+        _priority = Number("--priority", "From -1000 to 1000: tasks get room before those of a lower priority, and preempt them (default: 0)");
     }
 
     public override ServiceSpec Apply(ServiceSpec spec, ParseResult flags) => spec with
@@ -27,6 +29,7 @@ internal sealed class PlacementFlags : SpecFlags
             SpreadOver = _preferences.Apply(
                 flags, spec.Placement.SpreadOver, _preferences.Added(flags).Select(Spread), key => key, (key, name) => key == Spread(name)),
             MaxReplicasPerNode = NumberOr(flags, _maxPerNode, spec.Placement.MaxReplicasPerNode),
+            Priority = NumberOr(flags, _priority, spec.Placement.Priority),
         },
     };
 

@@ -60,7 +60,8 @@ internal static class ManagerFailover
                 await Task.Delay(Pause, context.Time, ct);
 
                 // A manager that accepts connections and fails twice is not asked a third time.
-                daemon.ChooseAgain(avoided: attempt > 1 ? daemon.Manager : null);
+                string? failed = attempt > 1 ? daemon.Manager : null;
+                daemon.ChooseAgain(address => address == failed);
             }
         }
     }

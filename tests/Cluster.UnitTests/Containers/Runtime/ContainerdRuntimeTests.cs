@@ -105,6 +105,7 @@ public sealed class ContainerdRuntimeTests : IDisposable
             new Cgroups("test", isV2: true), null!, killShim!, Spec.SpecFixture.Host, 1, time, NullLogger<ContainerdRuntime>.Instance)
         {
             RetainedLogs = null!,
+            Guard = new(new Cgroups("test", isV2: true), time, NullLogger<global::Cluster.Containers.Pressure.NodeGuard>.Instance),
         };
         await operation(runtime);
     }

@@ -117,13 +117,13 @@ public sealed class OciSpecBuilderTests
     public void A_container_of_one_machine_says_more_of_its_cgroup()
     {
         CgroupLimits limits = new() { CpuShares = 512, CpuQuota = 50_000, Cpus = "0-1", IoWeight = 300 };
-        OciResources resources = ResourceLimits.With(ResourceLimits.Of(new(), SpecFixture.Host, []), limits, rates: null);
+        OciResources resources = ResourceLimits.With(ResourceLimits.Of(new(), SpecFixture.Host, []), limits, rates: null, SpecFixture.Host);
         Assert.Equal(new OciCpu(50_000, null) { Shares = 512, Cpus = "0-1" }, resources.Cpu);
         Assert.Equal(300, resources.BlockIo!.Weight);
         string json = System.Text.Encoding.UTF8.GetString(resources.ToJson());
         Assert.Contains("\"blockIO\":{\"weight\":300}", json, StringComparison.Ordinal);
         ResourceRequirements one = new() { Limits = new Resources(1_000_000_000, 0) };
-        OciResources changed = ResourceLimits.Changed(one, new CgroupLimits { CpuShares = 5 }, rates: null, SpecFixture.Host);
+        OciResources changed = ResourceLimits.Changed(one with { Cgroup = new CgroupLimits { CpuShares = 5 } }, rates: null, SpecFixture.Host);
         Assert.Equal(new OciCpu(100_000, 100_000) { Shares = 5 }, changed.Cpu);
     }
 

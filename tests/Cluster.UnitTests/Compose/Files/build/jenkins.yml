@@ -19,6 +19,6 @@ services:
 volumes: {jenkins: {}}
 # gives app_docker: image docker:dind; args --storage-driver=overlay2; env DOCKER_TLS_CERTDIR=; privileges.hasAll
 # gives app_jenkins: image jenkins/jenkins:lts; user root; mounts volume:app_jenkins:/var/jenkins_home; privileges.hasAll; resources.limits.nanoCpus
-#    1500000000; resources.limits.memoryBytes 2147483648; resources.swapBytes 1073741824; ports *:8080->8080/tcp *:50000->50000/tcp
+#    1500000000; resources.limits.memoryBytes 2147483648; resources.swapBytes 1073741824; resources.cgroup.cpus 0,1; ports *:8080->8080/tcp
+#    *:50000->50000/tcp
 # warns 11: services.jenkins.cpu_shares: this has no effect: deploy.resources.limits.cpus limits a container's CPU use
-# warns 13: services.jenkins.cpuset: this has no effect: containers run on all CPUs; deploy.resources.limits.cpus limits a container's CPU use

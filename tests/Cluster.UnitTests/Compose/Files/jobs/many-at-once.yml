@@ -6,7 +6,7 @@ services:
     deploy: {mode: replicated-job, replicas: 250, x-cluster-max-concurrent: 10, resources: {reservations: {cpus: 2, memory: 4G}}}
   clean-up:
     image: example/clean
-    deploy: {mode: global-job}
-# gives app_clean-up: image example/clean; mode globaljob
+    deploy: {mode: global-job, x-cluster-priority: -10}
+# gives app_clean-up: image example/clean; mode globaljob; placement.priority -10
 # gives app_render: image example/blender; mode replicatedjob; replicas 250; maxConcurrent 10; args --frame {{.Task.Slot}};
 #    resources.reservations.nanoCpus 2000000000; resources.reservations.memoryBytes 4294967296

@@ -24,8 +24,8 @@ services:
 configs: {a: {environment: SITE, labels: {a: b}}, b: {content: x, labels: [c=d]}, c: {external: {name: old}}, d: {external: true}}
 secrets: {a: {content: x, template_driver: golang, labels: [a=b]}}
 # shell SITE=x
-# gives app_gpu: image example/train; privileges.devices nvidia.com/gpu=5 nvidia.com/gpu=0 nvidia.com/gpu=1 nvidia.com/gpu=all acme.com/fpga=a;
-#    dns.search a.example.org b.example.org; dns.options ndots:2
+# gives app_gpu: image example/train; privileges.devices nvidia.com/gpu=5 nvidia.com/gpu=all acme.com/fpga=a; dns.search a.example.org b.example.org;
+#    dns.options ndots:2; resources.generic nvidia.com/gpu=2
 # gives app_gpus: image example/train; privileges.devices nvidia.com/gpu=all
 # gives app_web: image example/web; replicas 2; labels shown=1; mounts tmpfs::/dev/shm(tmpfsSizeBytes 134217728) tmpfs::/run
 #    tmpfs::/tmp(tmpfsSizeBytes 67108864, tmpfsMode 1777); privileges.devices /dev/fuse:/dev/fuse:rwm; dns.search example.org;

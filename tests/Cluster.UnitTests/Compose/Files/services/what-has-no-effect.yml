@@ -65,20 +65,22 @@ services:
     image: example/c
     gpus: [{count: 1, options: [a=b]}]
     deploy: {resources: {reservations: {devices: [{capabilities: [gpu], options: {a: b}}]}}}
-# gives app_a: image example/a; mounts bind:/a:/a(createsSource) volume::/b(volumeLabels a=b); networks app_default(address 10.0.0.5)
-# gives app_b: image example/b; mounts volume::/b(volumeLabels a=b); privileges.devices nvidia.com/gpu=0 nvidia.com/gpu=all; logDriver journald tag=b
-# gives app_c: image example/c; privileges.devices nvidia.com/gpu=0 nvidia.com/gpu=all
+# gives app_a: image example/a; mounts bind:/a:/a(createsSource) volume::/b(volumeLabels a=b); resources.cgroup.cpus 0-3; resources.cgroup.ioWeight
+#    300; resources.cgroup.deviceRates weight:/dev/sda=400 readbytes:/dev/sdb=12582912 writebytes:/dev/sdb=1048576 readoperations:/dev/sdb=120
+#    writeoperations:/dev/sdb=30; resources.layerBytes 1073741824; networks app_default(address 10.0.0.5)
+# gives app_b: image example/b; mounts volume::/b(volumeLabels a=b); privileges.devices nvidia.com/gpu=all; resources.generic nvidia.com/gpu=1;
+#    resources.cgroup.ioWeight 300; resources.cgroup.deviceRates weight:/dev/sda=400 readbytes:/dev/sdb=1024 writebytes:/dev/sdb=1024
+#    readoperations:/dev/sdb=120 writeoperations:/dev/sdb=30; logDriver journald tag=b
+# gives app_c: image example/c; privileges.devices nvidia.com/gpu=all; resources.generic nvidia.com/gpu=1
 # warns 5: services.a.container_name: it becomes a network alias; containers keep their task names
 # warns 6: services.a.annotations: this has no effect: containers have labels only
 # warns 7: services.a.attach: this has no effect: no terminal is attached; cluster service logs shows a service's output
-# warns 8: services.a.blkio_config: this has no effect: containers share a node's disks equally
 # warns 15: services.a.cgroup_parent: this has no effect: a node puts its containers into its own cgroup
 # warns 16: services.a.cgroupns_mode: this has no effect: a container sees its own cgroups only
 # warns 17: services.a.cpu_count: this has no effect: deploy.resources.limits.cpus limits a container's CPU use
 # warns 18: services.a.cpu_percent: this has no effect: deploy.resources.limits.cpus limits a container's CPU use
 # warns 19: services.a.cpu_shares: this has no effect: deploy.resources.limits.cpus limits a container's CPU use
 # warns 20: services.a.cpu_period: this has no effect without cpu_quota
-# warns 21: services.a.cpuset: this has no effect: containers run on all CPUs; deploy.resources.limits.cpus limits a container's CPU use
 # warns 22: services.a.external_links: this has no effect: use the full name of the other stack's service, on a shared network
 # warns 23: services.a.mac_address: this has no effect: the cluster assigns addresses
 # warns 24: services.a.mem_swappiness: this has no effect: memswap_limit sets a container's swap limit
@@ -86,7 +88,6 @@ services:
 #    first when a node runs out
 # warns 26: services.a.pull_policy: this has no effect: nodes pull missing images
 # warns 27: services.a.pull_refresh_after: this has no effect: each deployment resolves the image name again
-# warns 28: services.a.storage_opt: this has no effect: a container can use all free space on its node's disk
 # warns 29: services.a.develop: this has no effect: it is only for development
 # warns 33: services.a.networks.default.ipv6_address: this has no effect: the cluster assigns addresses; services find each other by name
 # warns 34: services.a.networks.default.link_local_ips: this has no effect: the cluster assigns addresses; services find each other by name
@@ -97,7 +98,6 @@ services:
 # warns 41: services.a.volumes[0].bind.selinux: this has no effect: containers have no SELinux labels
 # warns 45: services.b.annotations: this has no effect: containers have labels only
 # warns 46: services.b.attach: this has no effect: no terminal is attached; cluster service logs shows a service's output
-# warns 47: services.b.blkio_config: this has no effect: containers share a node's disks equally
 # warns 54: services.b.cpu_count: this has no effect: deploy.resources.limits.cpus limits a container's CPU use
 # warns 55: services.b.cpu_percent: this has no effect: deploy.resources.limits.cpus limits a container's CPU use
 # warns 56: services.b.cpu_shares: this has no effect: deploy.resources.limits.cpus limits a container's CPU use

@@ -31,8 +31,8 @@ volumes:
   model-cache:
 # gives app_database: image tensorchord/pgvecto-rs:pg14-v0.2.0; args postgres -c shared_preload_libraries=vectors.so -c 'search_path="$user", public,
 #    vectors' -c max_wal_size=2GB
-# gives app_machine-learning: image ghcr.io/immich-app/immich-machine-learning:release-cuda; mounts volume:app_model-cache:/cache; privileges.devices
-#    nvidia.com/gpu=0
+# gives app_machine-learning: image ghcr.io/immich-app/immich-machine-learning:release-cuda; mounts volume:app_model-cache:/cache; resources.generic
+#    nvidia.com/gpu=1
 # gives app_redis: image docker.io/valkey/valkey:8@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef; healthCheck.test CMD-SHELL
 #    'redis-cli ping || exit 1'
 # gives app_server: image ghcr.io/immich-app/immich-server:release; env DB_HOSTNAME=database REDIS_HOSTNAME=redis; mounts

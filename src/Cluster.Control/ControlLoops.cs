@@ -65,7 +65,7 @@ public sealed class ControlLoops
             new(new DrainLoop(), 0.8),
             new(new CsiUserLoop(), 0.82),
             new(new SlotAddressLoop(), 0.83),
-            new(new TaskAddressLoop(), 0.85),
+            new(new TaskAddressLoop(_caches.Load), 0.85),
             new(new RouteAddressLoop(), 0.9),
             new(new SchedulerLoop(_caches), 0.95),
             new(new CsiVolumeLoop(), 0.97),

@@ -153,6 +153,7 @@ public sealed partial class ManagerRole
             _control, signals,
             new Problems.NodeSampler(new NodeQuestions(nodeExec.ReadAsync, options.TimeProvider), _control.Committed, options.TimeProvider),
             options.TimeProvider, options.Loggers.CreateLogger<Problems.ProblemRunner>());
+        InsightService insight = new(nodeExec, _control.Committed, options.NodeId, options.TimeProvider);
         Problems.ClusterStatusService status = new(_control, _problems, leader, _serviceCounts, options.NodeId, options.TimeProvider);
         control.MarkUnreachableAsync = status.MarkUnreachableAsync;
         _clones = new(_control, nodeExec, volumeData, options.TimeProvider, options.Loggers.CreateLogger<Clones.CloneVolumeRemover>());
@@ -208,9 +209,8 @@ public sealed partial class ManagerRole
                 V1.Usage.BindService(new UsageService(nodeExec, _control, options.TimeProvider)),
                 ClusterStatus.BindService(status),
                 DataPaths.BindService(new Problems.DataPathsService(_control, _problems)),
-                Forecasts.BindService(new NodeFailures.ForecastsService(_control, signals, () => _reports.Volumes, options.TimeProvider)),
-                V1.Insight.BindService(
-                    new InsightService(nodeExec, _control.Committed, options.NodeId, options.TimeProvider)),
+                Forecasts.BindService(new NodeFailures.ForecastsService(_control, signals, () => _reports.Volumes, insight, options.TimeProvider)),
+                V1.Insight.BindService(insight),
                 V1.Doctor.BindService(new Doctor.DoctorService(nodeExec, _control.Committed, options.NodeId, options.TimeProvider)),
                 RaftPeers.BindService(new PeerService(_snapshotReceiver)),
                 .. options.ImageServices,

@@ -11,8 +11,9 @@ internal sealed class AddressAllocator
     private readonly NetworkRecord _network;
     private readonly IEnumerator<NetworkAddress> _free;
     private NetworkAddress _last;
-    private bool _isAtNext;
-    private bool _isUsedUp;
+
+    /// <summary>The free addresses that have been found and not taken.</summary>
+    private readonly Queue<NetworkAddress> _ahead = [];
 
     /// <param name="avoided">An address that is about to be reserved.</param>
     public AddressAllocator(StoreView view, NetworkRecord network, NetworkAddress avoided = default)
@@ -29,21 +30,19 @@ internal sealed class AddressAllocator
 
     public NetworkId NetworkId => _network.Id;
 
-    public bool IsUsedUp
+    public bool IsUsedUp => !HasMoreThan(0);
+
+    public bool HasMoreThan(int count)
     {
-        get
-        {
-            if (!_isAtNext) (_isAtNext, _isUsedUp) = (true, !_free.MoveNext());
-            return _isUsedUp;
-        }
+        while (_ahead.Count <= count && _free.MoveNext()) _ahead.Enqueue(_free.Current);
+        return _ahead.Count > count;
     }
 
     /// <summary>Takes the next free address. The source must not be exhausted.</summary>
     public AttachedAddress Take()
     {
         Model.Invariant.Check(!IsUsedUp, "an address is taken where there is one");
-        _isAtNext = false;
-        _last = _free.Current;
+        _last = _ahead.Dequeue();
         return new(_network.Id, _last);
     }
 
@@ -86,8 +85,10 @@ internal sealed class AddressAllocators(StoreView view)
         return _sources[id] = new(view, network);
     }
 
+    /// <summary>Stores the positions. The sources that are opened afterwards find the addresses that were released meanwhile.</summary>
     public void Save(IRowWriter writer)
     {
         foreach (AddressAllocator source in _sources.Values) source.Save(writer);
+        _sources.Clear();
     }
 }

@@ -1,13 +1,21 @@
+using Cluster.Control.Orchestrator;
+using Cluster.Control.Scheduler;
+
 namespace Cluster.Control.Allocator;
 
 /// <summary>
 /// Allocates an address for a new task on each of its networks, which needs no node, and moves the task to Pending. The
 /// orchestrator assigns slots and the scheduler assigns host ports. If a network is exhausted, the task gets an error
-/// and is retried when an address of that network is released.
+/// and is retried when an address of that network is released. Replacements go first (<see cref="SlotClaims"/>), and tasks
+/// that fit on no node give their addresses up.
 /// </summary>
-internal sealed class TaskAddressLoop : IControlLoop
+internal sealed class TaskAddressLoop(NodeSet load) : IControlLoop
 {
-    private readonly AddressWaiters _waiters = new();
+    /// <summary>The tasks that wait for an address, each on one network.</summary>
+    private readonly TasksByNetwork _waiters = new();
+
+    /// <summary>The tasks that have addresses, and fit on no node.</summary>
+    private readonly TasksByNetwork _idle = new();
 
     /// <summary>A task that needs no address may begin as Pending, which saves a write.</summary>
     public static TaskState FirstStateOf(StoreView view, TemplateId template) =>
@@ -15,6 +23,7 @@ internal sealed class TaskAddressLoop : IControlLoop
 
     public void OnEvent(Change change, WorkQueue queue)
     {
+        if (change.Row is TaskRecord changed) NoteIdle(changed, change.After is not null, queue);
         switch (change)
         {
             case { After: TaskRecord { Status.State: TaskState.New } task }:
@@ -23,7 +32,7 @@ internal sealed class TaskAddressLoop : IControlLoop
             case { Row: TaskRecord task } when _waiters.Contains(task.Id):
                 queue.Tasks.Add(task.Id);
                 break;
-            case { Before: AddressClaim claim, After: null } when _waiters.FirstOn(claim.Key.NetworkId) is not null:
+            case { Before: AddressClaim claim, After: null } when _waiters.IsAnyOn(claim.Key.NetworkId):
                 queue.Networks.Add(claim.Key.NetworkId);
                 break;
             case { Before: SlotAddress }:
@@ -33,23 +42,99 @@ internal sealed class TaskAddressLoop : IControlLoop
     }
 
     /// <summary>The rebuild that follows enqueues all new tasks.</summary>
-    public void Reset() => _waiters.Clear();
+    public void Reset()
+    {
+        _waiters.Clear();
+        _idle.Clear();
+    }
 
     public ReconcileResult Reconcile(WorkingTransaction transaction, WorkQueue queue, ReconcileContext context)
     {
         AddressAllocators sources = new(transaction);
+        load.Claims.Refresh(transaction);
         bool complete = true;
-        while (complete && queue.Networks.Count > 0)
+        while (complete && HasWork(queue))
         {
+            if (queue.Networks.Count == 0)
+            {
+                complete = Reconcile(transaction, queue.Tasks.Min, sources, queue, context);
+                continue;
+            }
+
             NetworkId id = queue.Networks.Min;
-            while (complete && _waiters.FirstOn(id) is { } waiting && sources.Of(id) is { IsUsedUp: false })
-                complete = Reconcile(transaction, waiting, sources, queue, context);
+            complete = sources.Of(id) is null || ServeWaiters(transaction, id, sources, queue, context);
             if (complete) queue.Networks.Remove(id);
         }
 
-        while (complete && queue.Tasks.Count > 0) complete = Reconcile(transaction, queue.Tasks.Min, sources, queue, context);
         sources.Save(context);
         return ReconcileResult.Done with { MoreWork = !queue.IsEmpty };
+    }
+
+    private bool HasWork(WorkQueue queue)
+    {
+        if (load.Claims.ChangedNetworks.Count > 0) queue.Networks.UnionWith(load.Claims.ChangedNetworks.Where(_waiters.IsAnyOn));
+        load.Claims.ChangedNetworks.Clear();
+        return queue.Networks.Count + queue.Tasks.Count > 0;
+    }
+
+    private void NoteIdle(TaskRecord task, bool exists, WorkQueue queue)
+    {
+        bool isIdle = exists && task.IsCurrent() && task.Status.State == TaskState.Pending && TaskReplacement.HasNoPlace(task);
+        if (isIdle == _idle.Contains(task.Id)) return;
+        NetworkId[] networks = [.. task.Addresses.Select(static address => address.NetworkId)];
+        _idle.Remove(task.Id);
+        if (isIdle) _idle.Add(task, networks);
+        queue.Networks.UnionWith(networks.Where(_waiters.IsAnyOn));
+    }
+
+    /// <summary>
+    /// Serves the heirs, then the services by priority. A service with an idle task comes last, because its next tasks
+    /// will fit nowhere either. Returns false if the budget ran out first.
+    /// </summary>
+    private bool ServeWaiters(WorkingTransaction transaction, NetworkId network, AddressAllocators sources, WorkQueue queue, ReconcileContext context)
+    {
+        foreach (TaskId heir in load.Claims.HeirsOn(network).Where(_waiters.Contains).ToArray())
+            if (!sources.Of(network)!.IsUsedUp && !Reconcile(transaction, heir, sources, queue, context)) return false;
+        foreach (ServiceId service in _waiters.ServicesOn(network).OrderBy(HasIdleTask).ThenByDescending(load.PriorityOf).ToArray())
+        {
+            while (_waiters.Of(network, service) is { Count: > 0 } tasks)
+            {
+                TaskId next = tasks.Min;
+                if (!MayTake(sources.Of(network)!, next))
+                {
+                    if (HasIdleTask(service) || FindDonor(transaction, network) is not { } donor) break;
+                    if (!context.HasRoom(TaskReplacement.Rows + TaskClaims.CountOf(donor) + sources.Count)) return false;
+                    TakeBack(donor, context);
+                    sources.Save(context);
+                }
+                else if (!Reconcile(transaction, next, sources, queue, context))
+                {
+                    return false;
+                }
+            }
+        }
+
+        return true;
+
+        bool HasIdleTask(ServiceId service) => _idle.Of(network, service) is not null;
+    }
+
+    private bool MayTake(AddressAllocator source, TaskId task)
+    {
+        IReadOnlySet<TaskId> heirs = load.Claims.HeirsOn(source.NetworkId);
+        return source.HasMoreThan(heirs.Contains(task) ? 0 : heirs.Count);
+    }
+
+    /// <summary>Each service keeps one idle task, so two services cannot take an address from each other for ever.</summary>
+    private TaskRecord? FindDonor(StoreView view, NetworkId network) => _idle.ServicesOn(network)
+        .SelectMany(service => _idle.Of(network, service)!.Skip(1)).Select(view.GetTask).OfType<TaskRecord>()
+        .FirstOrDefault(task => !load.Claims.Has(WorkQueue.SlotOf(task)) && view.GetService(task.ServiceId) is not null);
+
+    /// <summary>The state of a task never decreases, so a new task takes over the slot and waits for an address.</summary>
+    private static void TakeBack(TaskRecord donor, ReconcileContext context)
+    {
+        context.ReleaseClaims(donor);
+        TaskReplacement.BeforeStart(context.View, donor, $"{donor.Id} fits on no node, and gave up its address", context);
     }
 
     /// <summary>Returns false if the budget ran out first.</summary>
@@ -63,7 +148,7 @@ internal sealed class TaskAddressLoop : IControlLoop
                 ? [.. NetworksOf(transaction, task, template).Select(sources.Of).OfType<AddressAllocator>()]
                 : [];
             if (!context.HasRoom(1 + networks.Length + sources.Count)) return false;
-            AddressAllocator? full = Array.Find(networks, static network => network.IsUsedUp);
+            AddressAllocator? full = Array.Find(networks, network => !MayTake(network, id));
             _waiters.Remove(id);
             if (full is null)
             {
@@ -72,10 +157,12 @@ internal sealed class TaskAddressLoop : IControlLoop
                 context.Put(
                     task,
                     task with { Addresses = addresses, Status = task.Status with { State = TaskState.Pending, Since = context.Now, Error = "" } });
+                load.Claims.Refresh(transaction);
             }
             else
             {
-                _waiters.Add(id, full.NetworkId);
+                if (_waiters.Of(full.NetworkId, task.ServiceId) is null && _idle.IsAnyOn(full.NetworkId)) queue.Networks.Add(full.NetworkId);
+                _waiters.Add(task, [full.NetworkId]);
                 if (task.Status.Error != full.Explain()) context.Put(task, task with { Status = task.Status with { Error = full.Explain() } });
             }
         }
@@ -112,42 +199,5 @@ internal static class TaskNetworks
             yield return NetworkRecord.IngressId;
             yield break;
         }
-    }
-}
-
-/// <summary>
-/// Tracks the tasks that wait for an address on an exhausted network. Each task waits for one network.
-/// </summary>
-internal sealed class AddressWaiters
-{
-    private readonly Dictionary<TaskId, NetworkId> _networks = [];
-    private readonly SortedSet<(NetworkId Network, TaskId Task)> _tasks = [];
-
-    public IEnumerable<NetworkId> Networks => _tasks.Select(static waiter => waiter.Network);
-
-    public bool Contains(TaskId task) => _networks.ContainsKey(task);
-
-    public TaskId? FirstOn(NetworkId network)
-    {
-        foreach ((_, TaskId task) in _tasks.GetViewBetween((network, default), (network, new(UInt128.MaxValue)))) return task;
-        return null;
-    }
-
-    public void Add(TaskId task, NetworkId network)
-    {
-        Remove(task);
-        _networks.Add(task, network);
-        _tasks.Add((network, task));
-    }
-
-    public void Remove(TaskId task)
-    {
-        if (_networks.Remove(task, out NetworkId network)) _tasks.Remove((network, task));
-    }
-
-    public void Clear()
-    {
-        _networks.Clear();
-        _tasks.Clear();
     }
 }

@@ -7,7 +7,7 @@ namespace Cluster.Control.Members;
 
 /// <summary>
 /// The members of one service, or of all services of a group, at one moment. It decides whether a planned operation may
-/// stop some of them. Updates, drains, volume moves, reboots, upgrades and forecasts all ask here.
+/// stop some of them. Updates, drains, volume moves, reboots, upgrades, preemption and forecasts all ask here.
 /// </summary>
 internal sealed class MemberSet
 {
@@ -116,6 +116,10 @@ internal sealed class MemberSet
         string text = $"waits for {NamesOf(awaited)} to be ready: {DescribeLimit(own[0].Service, allowed, needed)}";
         return new(awaited, text);
     }
+
+    /// <summary>Whether the limit holds if these slots stop too. Unlike a planned operation, they may not come back soon.</summary>
+    public bool AllowsLoss(IReadOnlyCollection<SlotKey> stopping) =>
+        Members.Count(member => !member.IsAvailable || stopping.Contains(member.Key)) <= MaxUnavailable;
 
     /// <summary>Like <see cref="FindWait"/>, for a task on a drained node.</summary>
     public MemberWait? FindDrainWait(TaskRecord task) =>

@@ -53,13 +53,13 @@ public static class MembershipPlan
                 return new MembershipStep.Release(node.Id, node.Manager.RaftMemberId);
         }
 
-        return null;
+        return FindBetterBuilder(view, self, members) is { } builder ? new MembershipStep.TransferLeadership(new(builder)) : null;
     }
 
     /// <summary>Whether the group is what the records ask for, so that only a change of one of them can call for a step.</summary>
     public static bool IsSettled(StoreView view, Raft.Members.Membership group) =>
         !group.IsJoint && view.Managers.Count() == group.Members.Length
-        && view.Managers.All(node => IsWanted(node) && group.IsVoter(new(node.Manager!.RaftMemberId)));
+        && view.Managers.All(node => IsWanted(node) && group.IsVoter(new(node.Manager!.RaftMemberId))) && !MayBuildOnDrainedNode(view);
 
     /// <summary>Whether the group would still have a quorum without the member.</summary>
     public static bool MayRemove(ulong member, IReadOnlyList<MembershipEntry> members)
@@ -68,6 +68,20 @@ public static class MembershipPlan
         int active = members.Count(m => m is { IsVoter: true, IsActive: true } && m.Id != member);
         return rest > 0 && active >= rest / 2 + 1;
     }
+
+    /// <summary>The leader builds the commits of stacks that follow Git, so a drained one hands over to a manager that is not.</summary>
+    private static ulong? FindBetterBuilder(StoreView view, ulong self, IReadOnlyList<MembershipEntry> members)
+    {
+        if (!MayBuildOnDrainedNode(view) || !view.Managers.Any(node => node.Manager!.RaftMemberId == self && IsDrained(node))) return null;
+        return view.Managers.Where(static node => IsWanted(node) && !IsDrained(node) && node.Status.State == NodeState.Ready)
+            .Select(static node => (ulong?)node.Manager!.RaftMemberId)
+            .FirstOrDefault(id => members.Any(member => member.Id == id && member is { IsVoter: true, IsActive: true, IsCaughtUp: true }));
+    }
+
+    private static bool MayBuildOnDrainedNode(StoreView view) =>
+        view.Managers.Any(IsDrained) && !view.Managers.All(IsDrained) && view.Stacks.Any(static stack => stack.Git is not null);
+
+    private static bool IsDrained(NodeRecord node) => node.Spec.Availability == NodeAvailability.Drain;
 
     private static bool IsWanted(NodeRecord node) => node.Spec.Role == NodeRole.Manager;
 }
@@ -85,7 +99,7 @@ public abstract record MembershipStep
     /// <summary>Adds a new manager as a learner, promotes a caught-up learner to voter, or removes a member.</summary>
     public sealed record Change(MembershipChange Wish) : MembershipStep;
 
-    /// <summary>Transfers leadership, because the leader itself is to be removed.</summary>
+    /// <summary>Transfers leadership, because the leader itself is to be removed, or is drained.</summary>
     public sealed record TransferLeadership(MemberId To) : MembershipStep;
 
     /// <summary>Records that a node's member has left the group, so that the node can become a worker.</summary>

@@ -24,9 +24,9 @@ public static class FailureForecaster
         {
             VolumeForecast[] found = [.. new VolumeOutcomes(leader, after, quorum.Holds).Find(nodes)];
             MemberOutcomes members = new(leader.State);
-            services.AddRange(
-                members.Judge([.. new ServiceOutcomes(leader.State, after, quorum.Holds, images, found).Find()])
-            );
+            MemoryOutcomes memory = new(leader.State, after, leader.Memory);
+            ServiceOutcomes outcome = new(leader.State, after, quorum.Holds, images, found, memory);
+            services.AddRange(members.Judge([.. outcome.Find()]));
             volumes.AddRange(found.Select(members.Judge));
         }
 

@@ -12,6 +12,9 @@ public sealed record LeaderView(
     IReadOnlyDictionary<VolumeId, VolumeHealth> Volumes
 )
 {
+    /// <summary>Null if the nodes were not asked.</summary>
+    public RecordedMemory? Memory { get; init; }
+
     /// <summary>Must run on the event loop, which owns <paramref name="supervisor"/>.</summary>
     public static LeaderView Capture(
         StoreSnapshot state,

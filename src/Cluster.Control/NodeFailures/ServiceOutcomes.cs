@@ -9,7 +9,8 @@ internal sealed class ServiceOutcomes(
     StoreView after,
     bool hasQuorum,
     ImageSupply images,
-    IReadOnlyList<VolumeForecast> volumes
+    IReadOnlyList<VolumeForecast> volumes,
+    MemoryOutcomes memory
 )
 {
     private const int MaxSentences = 5;
@@ -32,7 +33,7 @@ internal sealed class ServiceOutcomes(
             return obstacle is null ? null : new(service, ServiceEffect.Stops, 0, 0) { Reasons = [obstacle] };
         }
 
-        TaskRecord[] lost = [.. placed.Where(IsLost)];
+        TaskRecord[] lost = [.. placed.Where(task => IsLost(task) || IsPreempted(task))];
         if (lost.Length == 0)
         {
             return null;
@@ -55,7 +56,7 @@ internal sealed class ServiceOutcomes(
         {
             Targets = [.. started.Select(task => after.GetNode(task.NodeId)!.Name).Order(StringComparer.Ordinal)],
             Reasons = [.. unreplaced.Select(task => Explain(service, task)).Distinct().Take(MaxSentences)],
-            Notes = Shorten([.. NotesOf(service, started, kept).Distinct()]),
+            Notes = Shorten([.. NotesOf(service, started, kept).Concat(memory.NotesOf(service.Id)).Distinct()]),
         };
     }
 
@@ -81,6 +82,8 @@ internal sealed class ServiceOutcomes(
 
     private bool IsLost(TaskRecord task) => !after.IsUp(task.NodeId) || IsFenced(task);
 
+    private bool IsPreempted(TaskRecord task) => hasQuorum && after.GetTask(task.Id) is null or { WasPreempted: true };
+
     private bool IsFenced(TaskRecord task) =>
         !hasQuorum
         && VolumeGroup
@@ -91,6 +94,11 @@ internal sealed class ServiceOutcomes(
 
     private bool Runs(TaskRecord task, HashSet<int> slotsBefore)
     {
+        if (before.GetTask(task.Id) is null && memory.FindLack(task) is not null)
+        {
+            return false;
+        }
+
         // A second attempt, on a node that has the image, waits for its restart delay. A rehearsal does not.
         bool isDelayed = task.Status.State == TaskState.Ready && before.GetTask(task.Id) is null;
         return isDelayed ? slotsBefore.Contains(task.Slot) : task.IsRunning() && !IsFenced(task);
@@ -115,6 +123,16 @@ internal sealed class ServiceOutcomes(
     /// <summary>Says why nothing runs in the slot of a lost task.</summary>
     private string Explain(ServiceRecord service, TaskRecord lost)
     {
+        if (memory.FindLack(lost) is { } lack)
+        {
+            return lack;
+        }
+
+        if (after.IsUp(lost.NodeId) && hasQuorum)
+        {
+            return $"it is {Model.Objects.TaskStatus.Preempted}, and no other node has room";
+        }
+
         if (after.IsUp(lost.NodeId))
         {
             return "without quorum, its replicated volume is fenced";

@@ -11,6 +11,9 @@ internal sealed class TaskReaper(ControlLoopCaches caches) : IControlLoop
 {
     private ClusterTime _orphanedUntil;
 
+    /// <summary>The slots that keep an ended task beyond the history limit, because their claim is derived from it.</summary>
+    private readonly HashSet<SlotKey> _claiming = [];
+
     public void OnEvent(Change change, WorkQueue queue)
     {
         switch (change)
@@ -18,7 +21,8 @@ internal sealed class TaskReaper(ControlLoopCaches caches) : IControlLoop
             case { After: TaskRecord after }:
                 // A new task in a slot that held only a terminated task lets that task be deleted.
                 bool isSuccessor = change.Before is null && after.DesiredState == TaskState.Ready;
-                if (isSuccessor || after.DesiredState >= TaskState.Shutdown || after.Status.State.IsTerminal())
+                bool mayHaveClaimed = _claiming.Count > 0 && _claiming.Remove(WorkQueue.SlotOf(after));
+                if (isSuccessor || mayHaveClaimed || after.DesiredState >= TaskState.Shutdown || after.Status.State.IsTerminal())
                     queue.Slots.Add(WorkQueue.SlotOf(after));
                 if (change.Before is null && !after.NodeId.IsNone && caches.Load.IsGone(after.NodeId)) queue.Nodes.Add(after.NodeId);
 
@@ -47,7 +51,11 @@ internal sealed class TaskReaper(ControlLoopCaches caches) : IControlLoop
         }
     }
 
-    public void Reset() => _orphanedUntil = ClusterTime.Zero;
+    public void Reset()
+    {
+        _orphanedUntil = ClusterTime.Zero;
+        _claiming.Clear();
+    }
 
     public ReconcileResult Reconcile(WorkingTransaction transaction, WorkQueue queue, ReconcileContext context)
     {
@@ -119,7 +127,7 @@ internal sealed class TaskReaper(ControlLoopCaches caches) : IControlLoop
         return true;
     }
 
-    private static bool ReconcileSlot(WorkingTransaction transaction, SlotKey slot, ClusterSpec spec, ReconcileContext context)
+    private bool ReconcileSlot(WorkingTransaction transaction, SlotKey slot, ClusterSpec spec, ReconcileContext context)
     {
         List<TaskRecord> ended = [];
         bool hasCurrent = false;
@@ -139,6 +147,8 @@ internal sealed class TaskReaper(ControlLoopCaches caches) : IControlLoop
         }
 
         int limit = spec.TaskHistoryLimit == 0 && NeedsFailures(transaction.GetService(slot.ServiceId)) ? 1 : spec.TaskHistoryLimit;
+        _claiming.Remove(slot);
+        if (limit == 0 && caches.Load.Claims.Has(slot) && _claiming.Add(slot)) limit = 1;
         if (!Trim(transaction, ended, hasCurrent, limit, context)) return false;
         if (!any && transaction.GetRestartHistory(slot) is { } history)
         {

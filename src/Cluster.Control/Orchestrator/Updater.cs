@@ -77,6 +77,7 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
     public ReconcileResult Reconcile(WorkingTransaction transaction, WorkQueue queue, ReconcileContext context)
     {
         if (_isHeardBy.IsNone) _isHeardBy = context.Now + ReportTimeout;
+        caches.Load.Claims.Refresh(transaction);
         foreach ((ServiceId id, ClusterTime due) in _due)
         {
             if (due <= context.Now) queue.Services.Add(id);

@@ -34,7 +34,7 @@ internal sealed class CandidateRanking(NodeSet load, ServiceId service, ClusterT
     public Candidate Rank(NodeInfo node) => Rank(node, ShareOn(node.Id));
 
     public Candidate Rank(NodeInfo node, ServiceShare? share) =>
-        new(share?.FailuresSince(_failuresSince) >= _manyFailures, ActiveOn(node.Id, share), node.Active, node.Id);
+        new(share?.FailuresSince(_failuresSince) >= _manyFailures, node.IsUnderPressure, ActiveOn(node.Id, share), node.Active, node.Id);
 
     private int ActiveOn(NodeId node, ServiceShare? share) =>
         Math.Max(0, (share?.Active ?? 0) - (Leaving.TryGetValue(node, out int leaving) ? leaving : 0));
@@ -45,13 +45,14 @@ internal sealed class CandidateRanking(NodeSet load, ServiceId service, ClusterT
 
 /// <summary>
 /// A node's rank for a service, lowest first. Nodes are ordered by whether the service failed there repeatedly, then by
-/// their number of its tasks, then by their total number of tasks, then by id.
+/// pressure, then by their number of its tasks, then by their total number of tasks, then by id.
 /// </summary>
-internal readonly record struct Candidate(bool Penalised, int ActiveOfService, int Active, NodeId Id) : IComparable<Candidate>
+internal readonly record struct Candidate(bool Penalised, bool IsUnderPressure, int ActiveOfService, int Active, NodeId Id) : IComparable<Candidate>
 {
     public int CompareTo(Candidate other)
     {
         int order = Penalised.CompareTo(other.Penalised);
+        if (order == 0) order = IsUnderPressure.CompareTo(other.IsUnderPressure);
         if (order == 0) order = ActiveOfService.CompareTo(other.ActiveOfService);
         if (order == 0) order = Active.CompareTo(other.Active);
         return order == 0 ? Id.CompareTo(other.Id) : order;

@@ -26,23 +26,26 @@ internal static class FilterReasons
             $"cluster node update --availability active {node.Spec.Name}"),
     };
 
-    public static IEnumerable<FilterReason> OfResources(NodeInfo load, Resources wanted)
+    public static IEnumerable<FilterReason> OfResources(NodeInfo load, Resources wanted, ClaimedRoom claimed)
     {
-        Resources has = load.Node!.Description.Resources, free = has - load.Reserved;
+        Resources has = load.Node!.Description.Resources, free = has - load.Reserved - claimed.Resources;
         if (wanted.NanoCpus > 0 && free.NanoCpus < wanted.NanoCpus)
             yield return Lacking("CPUs", wanted.NanoCpus, free.NanoCpus, has.NanoCpus, CpuCount.Format, "--reserve-cpu");
         if (wanted.MemoryBytes > 0 && free.MemoryBytes < wanted.MemoryBytes)
             yield return Lacking("memory", wanted.MemoryBytes, free.MemoryBytes, has.MemoryBytes, ByteSize.Format, "--reserve-memory");
     }
 
-    public static IEnumerable<FilterReason> OfGeneric(NodeInfo load, ValueList<GenericResource> wanted)
+    public static IEnumerable<FilterReason> OfGeneric(NodeInfo load, ValueList<GenericResource> wanted, ClaimedRoom claimed)
     {
         foreach (GenericResource one in wanted)
         {
-            long free = load.FreeOf(one.Kind), has = load.Node!.Description.Generic.FirstOrDefault(own => own.Kind == one.Kind)?.Count ?? 0;
+            long free = load.FreeOf(one.Kind) - claimed.CountOf(one.Kind), has = load.Node!.Description.FindGeneric(one.Kind)?.Count ?? 0;
             if (free >= one.Amount) continue;
+            string remedy = one.IsDevice
+                ? "describe its devices in /etc/cdi, and start clusterd there with --allow devices"
+                : $"start clusterd there with --generic-resource {one.Kind}=NUMBER, if it has any";
             yield return has == 0
-                ? new(one.Kind, "its clusterd declares none", $"start clusterd there with --generic-resource {one.Kind}=NUMBER, if it has any")
+                ? new(one.Kind, "its clusterd declares none", remedy)
                 : Lacking(one.Kind, one.Amount, free, has, static count => count.ToString(CultureInfo.InvariantCulture), "--generic-resource");
         }
     }
@@ -118,9 +121,12 @@ internal static class FilterReasons
         return new($"host port {name}", detail, "publish another one, or with mode=ingress");
     }
 
+    public static FilterReason OfClaimedPort(PortSpec port) => new(
+        string.Create(CultureInfo.InvariantCulture, $"host port {port.PublishedPort}/{port.Protocol.ToString().ToLowerInvariant()}"),
+        "it is kept for the replacement of a task that had it", "publish another one, or with mode=ingress");
+
     public static readonly FilterReason Version = new(
-        "version of clusterd", "it is too old for one-off tasks, secrets as variables, new backup jobs, or readiness, HTTP and TCP checks",
-        "upgrade clusterd there");
+        "version of clusterd", "it is too old for a setting of the service, or for its kind of task", "upgrade clusterd there");
 
     public static readonly FilterReason OneForEach = new("one task for each node", "it already has its task", "no action needed");
 

@@ -32,15 +32,15 @@ internal sealed class GenericResourceUsage
     /// Returns how many units of the node's resource are free. For named resources it counts the unassigned names, and
     /// also accounts for tasks from before the node had names.
     /// </summary>
-    /// <param name="returned">The resources that a task is about to release.</param>
+    /// <param name="returned">The resources that tasks are about to release.</param>
     public long FreeOf(GenericResource has, ValueList<GenericResource> returned = default)
     {
-        GenericResource? back = returned.FirstOrDefault(one => one.Kind == has.Kind);
         if (!_kinds.TryGetValue(has.Kind, out KindUse? use)) return has.Count;
-        long left = has.Count - use.Count + (back?.Count ?? 0);
+        GenericResource[] back = [.. returned.Where(one => one.Kind == has.Kind)];
+        long left = has.Count - use.Count + back.Sum(static one => one.Count);
         return has.Names.IsEmpty
             ? left
-            : Math.Min(left, has.Names.Count(name => use.Names.GetValueOrDefault(name) == 0 || back?.Names.Contains(name) == true));
+            : Math.Min(left, has.Names.Count(name => use.Names.GetValueOrDefault(name) == 0 || back.Any(one => one.Names.Contains(name))));
     }
 
     /// <summary>

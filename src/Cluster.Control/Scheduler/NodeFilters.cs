@@ -29,6 +29,7 @@ internal sealed class NodeFilters
     private readonly bool _isGlobal;
     private readonly bool _needsThirdLevel;
     private readonly bool _isAllEncrypted;
+    private readonly Func<SlotClaim, bool> _isOwn;
 
     /// <param name="view">Contains the location of the service's data.</param>
     /// <param name="service">The service whose tasks are being placed.</param>
@@ -50,6 +51,8 @@ internal sealed class NodeFilters
         _isGlobal = service.Spec.Mode is ServiceMode.Global or ServiceMode.GlobalJob;
         _needsThirdLevel = template.Container.NeedsThirdLevelAgent();
         _isAllEncrypted = view.Cluster is { NeedsWireGuard: true };
+        _isOwn = claim => claim.Heir.ServiceId == service.Id && claim.Heir.Template == template.Id && (slot == 0 || claim.Heir.Slot == slot)
+            && SchedulerLoop.IsPending(claim.Heir);
         ServiceName = template.Container.OneOff?.Service ?? service.Spec.Name;
         Hold = Backups.RestoreHold.FindReason(view, service);
         Csi = new CsiPlacement(template.Container);
@@ -87,6 +90,9 @@ internal sealed class NodeFilters
 
     public IReadOnlyList<PortSpec> Ports => _ports;
 
+    /// <summary>Whether a task takes anything that another could lack.</summary>
+    public bool TakesRoom => _reservation != default || !_generic.IsEmpty || _ports.Length > 0;
+
     /// <summary>Whether the task's volumes move with it, so that the node need not have the external ones.</summary>
     public bool BringsVolumes { get; init; }
 
@@ -99,8 +105,9 @@ internal sealed class NodeFilters
         hostPorts = [];
         if ((!SlotNode.IsNone && node.Id != SlotNode) || !Data.Allows(node.Id)) return FilterResult.None;
         if (Hold is not null || !IsOpen(view, node)) return FilterResult.NotAvailable;
-        if (!node.Has(_reservation)) return FilterResult.Resources;
-        if (!_generic.IsEmpty && node.FindLack(_generic) is >= 0 and var lack) return FilterResult.Lacks(lack);
+        ClaimedRoom claimed = ClaimedOn(node);
+        if (!node.Has(_reservation + claimed.Resources)) return FilterResult.Resources;
+        if (!_generic.IsEmpty && node.FindLack(_generic, claimed) is >= 0 and var lack) return FilterResult.Lacks(lack);
         if (!node.Meets(_constraints)) return FilterResult.Constraints;
         if (!_platforms.Suit(node.Node!.Description)) return FilterResult.Platform;
         if (IsTooOld(node.Node!)) return FilterResult.Version;
@@ -112,6 +119,7 @@ internal sealed class NodeFilters
         if (FindNeighbour(node) is not null) return FilterResult.Neighbours;
         if (_ports.Length > 0)
         {
+            if (FindClaimedPort(claimed) is { } port) return FilterResult.PortInUse(Array.IndexOf(_ports, port));
             if (HostPortClaims.Choose(view, node.Id, _ports, out PortSpec? taken) is not { } chosen)
                 return FilterResult.PortInUse(Array.IndexOf(_ports, taken));
             hostPorts = chosen;
@@ -146,18 +154,35 @@ internal sealed class NodeFilters
     public ValueList<GenericResource> TakeGeneric(NodeInfo node) => node.Take(_generic);
 
     /// <summary>Whether the node could take a task if another task of the service were gone.</summary>
-    public bool FitsInPlaceOf(StoreView view, NodeInfo node, int activeOfService, TaskRecord other)
+    public bool FitsInPlaceOf(StoreView view, NodeInfo node, int activeOfService, TaskRecord other) =>
+        Suits(view, node) && FitsWithout(view, node, activeOfService - 1, [other], other.Id);
+
+    /// <summary>Whether only other tasks could keep a task from the node.</summary>
+    public bool CouldUse(StoreView view, NodeInfo node) =>
+        (SlotNode.IsNone || node.Id == SlotNode) && Hold is null && Suits(view, node) && IsOpen(view, node);
+
+    /// <summary>Whether a node that suits the task has room for it without these tasks and their claims.</summary>
+    /// <param name="replaced">The one of them that the task replaces, if any.</param>
+    public bool FitsWithout(StoreView view, NodeInfo node, int activeOfService, IReadOnlyList<TaskRecord> leaving, TaskId replaced)
     {
-        if (!node.IsAvailable || !Data.Allows(node.Id) || !node.Meets(_constraints) || !_platforms.Suit(node.Node!.Description)
-            || FindForbiddenPrivilege(node.Node!) is not null || !HasKeys(view, node.Node!) || Volumes.FindMissing(node.Node!) is not null
-            || IsTooOld(node.Node!) || FindNeighbour(node) is not null || Csi.FindObstacle(view, node.Node!, other.Id) is not null
-            || FindMissingController(node.Node!) is not null
-            || (_maxReplicasPerNode > 0 && activeOfService > _maxReplicasPerNode))
+        if (Csi.FindObstacle(view, node.Node!, replaced) is not null || (_maxReplicasPerNode > 0 && activeOfService >= _maxReplicasPerNode))
             return false;
-        return node.Has(_reservation - (view.GetTemplate(other.Template)?.Resources.Reservations ?? default))
-            && node.FindLack(_generic, other.Generic) < 0
-            && _ports.All(port => port.PublishedPort == 0 || HostPortClaims.IsFreeBut(view, node.Id, port, other.Id));
+        ClaimedRoom claimed = ClaimedRoom.Of(
+            node, Load.Claims.On(node.Id).Where(claim => leaving.All(task => task.Id != claim.Previous.Id)), _isOwn);
+        TaskRecord[] live = [.. leaving.Where(static task => task.IsLive())];
+        Resources freed = live.Aggregate(default(Resources), (sum, task) => sum + (view.GetTemplate(task.Template)?.Resources.Reservations ?? default));
+        return node.Has(_reservation + claimed.Resources - freed)
+            && node.FindLack(_generic, claimed, [.. live.SelectMany(static task => task.Generic)]) < 0
+            && FindClaimedPort(claimed) is null
+            && _ports.All(port => port.PublishedPort == 0 || IsFreed(port));
+
+        bool IsFreed(PortSpec port) =>
+            live.Select(static task => task.Id).Append(default).Any(id => HostPortClaims.IsFreeBut(view, node.Id, port, id));
     }
+
+    /// <summary>Returns what other slots claim on the node, and the claim of one of these tasks.</summary>
+    public ClaimedRoom ClaimedOn(NodeInfo node) =>
+        TakesRoom && Load.Claims.On(node.Id) is { Count: > 0 } claims ? ClaimedRoom.Of(node, claims, _isOwn) : ClaimedRoom.None;
 
     /// <summary>
     /// Returns all reasons why the node cannot take one more task, whereas
@@ -168,8 +193,9 @@ internal sealed class NodeFilters
         NodeRecord node = load.Node!;
         if (Hold is not null) yield return new FilterReason("restore", Hold, Backups.RestoreHold.Remedy);
         if (!load.IsAvailable) yield return FilterReasons.OfAvailability(node);
-        foreach (FilterReason missing in FilterReasons.OfResources(load, _reservation)) yield return missing;
-        foreach (FilterReason missing in FilterReasons.OfGeneric(load, _generic)) yield return missing;
+        ClaimedRoom claimed = ClaimedOn(load);
+        foreach (FilterReason missing in FilterReasons.OfResources(load, _reservation, claimed)) yield return missing;
+        foreach (FilterReason missing in FilterReasons.OfGeneric(load, _generic, claimed)) yield return missing;
         foreach (ConstraintExpression expression in _constraints.Unmet(node))
             yield return FilterReasons.OfConstraint(expression, node, ServiceName, !Data.Allows(node.Id));
         if (!_platforms.Suit(node.Description)) yield return FilterReasons.OfPlatform(_platforms, node, ServiceName);
@@ -184,6 +210,7 @@ internal sealed class NodeFilters
         if (Csi.FindObstacle(view, node) is { } obstacle) yield return obstacle;
         if (FindNeighbour(load) is { } neighbour) yield return FilterReasons.OfNeighbour(neighbour, ServiceName);
         if (HostPortClaims.Choose(view, node.Id, _ports, out PortSpec? taken) is null) yield return FilterReasons.OfPort(view, node, taken!);
+        else if (FindClaimedPort(claimed) is { } port) yield return FilterReasons.OfClaimedPort(port);
         if (_maxReplicasPerNode > 0 && activeOfService >= _maxReplicasPerNode) yield return FilterReasons.OfReplicas(_maxReplicasPerNode);
         if (_isGlobal && activeOfService > 0) yield return FilterReasons.OneForEach;
     }
@@ -198,6 +225,7 @@ internal sealed class NodeFilters
         if (result == FilterResult.Constraints) return $"scheduling constraints not satisfied {on}: {_constraints.Describe()}";
         if (result == FilterResult.Platform) return $"unsupported platform {on}";
         if (result == FilterResult.Version && _container.NeedsFourthLevel()) return $"clusterd is too old for readiness, HTTP and TCP checks {on}";
+        if (result == FilterResult.Version && _resources.NeedsFourthLevel()) return $"clusterd is too old for cpuset, I/O and storage limits {on}";
         if (result == FilterResult.Version && BackupJobs.NeedsEngine(_container)) return $"clusterd is too old for this backup job {on}: upgrade it";
         if (result == FilterResult.Version) return $"clusterd is too old for one-off tasks and secrets as variables {on}";
         if (result == FilterResult.Encryption) return $"no WireGuard for encrypted {(_isAllEncrypted ? "traffic" : "networks")} {on}";
@@ -244,11 +272,21 @@ internal sealed class NodeFilters
         : service.PreviousSpec is { } previous && previous.Container.Image == image ? previous.Placement.Platforms
         : [];
 
+    /// <summary>Runs the filters that do not depend on how full the node is.</summary>
+    private bool Suits(StoreView view, NodeInfo node) =>
+        node.IsAvailable && Data.Allows(node.Id) && node.Meets(_constraints) && _platforms.Suit(node.Node!.Description)
+        && FindForbiddenPrivilege(node.Node) is null && HasKeys(view, node.Node) && Volumes.FindMissing(node.Node) is null
+        && !IsTooOld(node.Node) && FindNeighbour(node) is null && FindMissingController(node.Node) is null;
+
+    private PortSpec? FindClaimedPort(ClaimedRoom claimed) =>
+        claimed.HostPorts.IsEmpty ? null : Array.Find(_ports, port => claimed.Has(port.Protocol, port.PublishedPort));
+
     private string? FindMissingController(NodeRecord node) =>
         Model.Doctor.CgroupControllers.FindNeeded(_resources, node.Description.MissingControllers);
 
     private bool IsTooOld(NodeRecord node) => (_needsThirdLevel && !node.Description.RunsThirdLevelTasks)
-        || (node.Description.FeatureLevel < FeatureLevels.Fourth && (_container.NeedsFourthLevel() || BackupJobs.NeedsEngine(_container)));
+        || (node.Description.FeatureLevel < FeatureLevels.Fourth
+            && (_container.NeedsFourthLevel() || _resources.NeedsFourthLevel() || BackupJobs.NeedsEngine(_container)));
 
     /// <summary>
     /// Returns a privilege that the task needs and the node does not allow, or null if there is none.

@@ -29,6 +29,16 @@ internal sealed class NodeSet
     /// <summary>The nodes that have a locally loaded image, by image name.</summary>
     private readonly Dictionary<string, HashSet<NodeInfo>> _holders = new(StringComparer.Ordinal);
 
+    /// <summary>The services whose priority is not 0.</summary>
+    private readonly Dictionary<ServiceId, int> _priorities = [];
+
+    public SlotClaims Claims { get; } = new();
+
+    public bool HasPriorities => _priorities.Count > 0;
+
+    /// <summary>No task has a lower priority than this.</summary>
+    public int LowestPriority { get; private set; }
+
     /// <summary>Grows whenever a node, or the number of its tasks, changes.</summary>
     public long Version { get; private set; }
 
@@ -60,6 +70,7 @@ internal sealed class NodeSet
         foreach (TaskTemplate template in view.Templates) load.Apply(null, template);
         foreach (NodeRecord node in view.Nodes) load.Apply(null, node);
         foreach (TaskRecord task in view.Tasks) load.Apply(null, task);
+        load.Claims.Refresh(view);
         return load;
     }
 
@@ -75,6 +86,8 @@ internal sealed class NodeSet
             : null;
 
     public NodeInfo? Find(NodeId id) => _nodes.TryGetValue(id, out NodeInfo? node) ? node : null;
+
+    public int PriorityOf(ServiceId service) => _priorities.GetValueOrDefault(service);
 
     /// <summary>Whether the node does not exist, even if tasks still refer to it.</summary>
     public bool IsGone(NodeId id) => Find(id) is not { Node: not null };
@@ -97,6 +110,14 @@ internal sealed class NodeSet
     {
         if (before is not null && _names.GetValueOrDefault(before.Spec.Name) == before.Id) _names.Remove(before.Spec.Name);
         if (after is { Removing: false }) _names[after.Spec.Name] = after.Id;
+        if (before?.Spec.Placement == after?.Spec.Placement) return;
+        ServiceId id = (after ?? before)!.Id;
+        if (before is not null) Claims.Review(claim => claim.Heir.ServiceId == id);
+        int priority = after?.Spec.Placement.Priority ?? 0;
+        if (priority == PriorityOf(id)) return;
+        if (priority == 0) _priorities.Remove(id);
+        else _priorities[id] = priority;
+        LowestPriority = _priorities.Values.Append(0).Min();
     }
 
     public void Apply(NodeRecord? before, NodeRecord? after)
@@ -107,6 +128,7 @@ internal sealed class NodeSet
         load.Node = after;
         if (load.IsAvailable) foreach (NodesByLabel branches in _branches.Values) branches.Add(load);
         if (before?.Description.Images != after?.Description.Images) NoteImages(load, before, after);
+        if (before is not null && before.Spec != after?.Spec) Claims.Review(claim => claim.Previous.NodeId == load.Id);
         DropUnused(load);
     }
 
@@ -121,6 +143,8 @@ internal sealed class NodeSet
 
     public void Apply(TaskRecord? before, TaskRecord? after)
     {
+        TaskRecord task = (after ?? before)!;
+        Claims.Apply(task, hasReservation: !task.IsLive() && _templates.GetValueOrDefault(task.Template)?.Reservation != default(Resources));
         bool same = before is not null && after is not null && before.NodeId == after.NodeId && before.IsLive() == after.IsLive()
             && IsActive(before) == IsActive(after)
             && HasFailed(before) == HasFailed(after) && (!HasFailed(after) || before.Status.Since == after.Status.Since);
@@ -138,6 +162,9 @@ internal sealed class NodeSet
         _templates.Clear();
         _branches.Clear();
         _holders.Clear();
+        _priorities.Clear();
+        LowestPriority = 0;
+        Claims.Clear();
     }
 
     public void AppendTo(StringBuilder text)
@@ -254,9 +281,10 @@ internal sealed class NodeSet
 /// <summary>A node and the resources that its tasks use.</summary>
 internal sealed class NodeInfo(NodeId id)
 {
-    /// <summary>Fewest active tasks first, then by id.</summary>
+    /// <summary>Nodes under pressure last, then fewest active tasks first, then by id.</summary>
     public static readonly IComparer<NodeInfo> Order = Comparer<NodeInfo>.Create(static (a, b) =>
-        a.Active != b.Active ? a.Active.CompareTo(b.Active) : a.Id.CompareTo(b.Id));
+        a.IsUnderPressure != b.IsUnderPressure ? a.IsUnderPressure.CompareTo(b.IsUnderPressure)
+        : a.Active != b.Active ? a.Active.CompareTo(b.Active) : a.Id.CompareTo(b.Id));
 
     public NodeId Id { get; } = id;
 
@@ -268,8 +296,14 @@ internal sealed class NodeInfo(NodeId id)
     public NodeRecord? Node
     {
         get => _node;
-        set => (_node, _meets, IsAvailable) = (value, null, value?.IsAvailable() == true);
+        set
+        {
+            (_node, _meets, IsAvailable) = (value, null, value?.IsAvailable() == true);
+            IsUnderPressure = value is { Description.Pressure.IsEmpty: false };
+        }
     }
+
+    public bool IsUnderPressure { get; set; }
 
     /// <summary>The resources reserved by non-terminal tasks, including those that are stopping.</summary>
     public Resources Reserved { get; set; }
@@ -302,11 +336,11 @@ internal sealed class NodeInfo(NodeId id)
     /// <summary>
     /// Returns the index of the first generic resource that the node lacks, or -1 if it has enough of all.
     /// </summary>
-    /// <param name="returned">The resources that a task is about to release.</param>
-    public int FindLack(ValueList<GenericResource> wanted, ValueList<GenericResource> returned = default)
+    /// <param name="returned">The resources that tasks are about to release.</param>
+    public int FindLack(ValueList<GenericResource> wanted, ClaimedRoom claimed, ValueList<GenericResource> returned = default)
     {
         for (int i = 0; i < wanted.Count; i++)
-            if (FreeOf(wanted[i].Kind, returned) < wanted[i].Amount) return i;
+            if (FreeOf(wanted[i].Kind, returned) - claimed.CountOf(wanted[i].Kind) < wanted[i].Amount) return i;
         return -1;
     }
 
@@ -318,10 +352,5 @@ internal sealed class NodeInfo(NodeId id)
     public ValueList<GenericResource> Take(ValueList<GenericResource> wanted) =>
         wanted.IsEmpty ? [] : wanted.Select(one => Generic.Take(Find(one.Kind)!, one.Amount)).ToValueList();
 
-    private GenericResource? Find(string kind)
-    {
-        foreach (GenericResource one in Node!.Description.Generic)
-            if (one.Kind == kind) return one;
-        return null;
-    }
+    private GenericResource? Find(string kind) => Node!.Description.FindGeneric(kind);
 }

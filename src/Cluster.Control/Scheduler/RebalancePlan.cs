@@ -161,6 +161,7 @@ public static class RebalancePlan
 
         Candidate old = ranking.Rank(home), next = ranking.Rank(best);
         string from = home.Node!.Spec.Name, to = best.Node!.Spec.Name;
+        if (next.IsUnderPressure) return null;
         if (old.Penalised != next.Penalised) return old.Penalised ? (best, $"{service.Spec.Name} has failed often on {from}") : null;
         if (old.ActiveOfService != next.ActiveOfService)
             return old.ActiveOfService > next.ActiveOfService

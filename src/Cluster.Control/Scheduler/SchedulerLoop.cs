@@ -10,20 +10,29 @@ namespace Cluster.Control.Scheduler;
 /// <summary>
 /// Assigns nodes to pending tasks, in groups of equivalent tasks, and claims their host ports in the same transaction.
 /// A task that fits nowhere gets an explanation, and is retried only when a change to a node or its service could make
-/// it fit.
+/// it fit. Higher priorities go first.
 /// </summary>
 internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
 {
+    /// <summary>A search for tasks to preempt reads the tasks of all nodes, so other changes repeat it at most this often.</summary>
+    private static readonly TimeSpan PreemptionPeriod = TimeSpan.FromSeconds(1);
+
     private readonly SortedDictionary<GroupKey, PlacementGroup> _groups = [];
     private readonly Dictionary<TaskId, (GroupKey Key, PendingTask Task)> _groupOf = [];
     private readonly NodeOrdinals _ordinals = new();
     private readonly RankingCache _rankings = new(caches.Load);
+    private readonly Preemption _preemption = new(caches.Load);
 
     /// <summary>The services with a task that has a <see cref="SlotWait"/>.</summary>
     private readonly SortedSet<ServiceId> _waitingInSlot = [];
 
     /// <summary>Spares the search for returning nodes while there are none.</summary>
     private ClusterTime _mayWaitUntil;
+
+    /// <summary>Whether a change may allow a preemption that was not possible before.</summary>
+    private bool _mayPreempt;
+
+    private ClusterTime _nextPreemption;
 
     /// <summary>Forgets which tasks were tried; the rebuild that follows enqueues all pending tasks.</summary>
     public void Reset()
@@ -34,10 +43,14 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
         _waitingInSlot.Clear();
         _ordinals.Clear();
         _rankings.Clear();
+        _preemption.Clear();
+        _nextPreemption = default;
     }
 
     public void OnEvent(Change change, WorkQueue queue)
     {
+        queue.Other |= caches.Load.Claims.HasNews;
+        if (caches.Load.HasPriorities && !_mayPreempt && _groups.Count > 0 && MemberSet.MayChange(change)) _mayPreempt = queue.Other = true;
         if (_waitingInSlot.Count > 0 && (change.Table is Table.AddressClaims or Table.SlotAddresses || MemberSet.MayChange(change)))
         {
             queue.Services.UnionWith(_waitingInSlot);
@@ -84,6 +97,9 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
 
     public ReconcileResult Reconcile(WorkingTransaction transaction, WorkQueue queue, ReconcileContext context)
     {
+        caches.Load.Claims.Refresh(transaction);
+        queue.Nodes.UnionWith(caches.Load.Claims.ChangedNodes);
+        caches.Load.Claims.ChangedNodes.Clear();
         foreach (TaskId id in queue.Tasks) Sort(transaction, id);
         queue.Tasks.Clear();
         foreach (ServiceId id in queue.Services) OnService(id);
@@ -95,7 +111,9 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
         ImmutableArray<Report>.Builder reports = ImmutableArray.CreateBuilder<Report>();
         bool moreWork = false;
         ClusterTime? nextWake = null;
-        foreach (PlacementGroup group in _groups.Values.ToArray())
+        bool isPreemptionDue = _mayPreempt && context.Now >= _nextPreemption;
+        if (isPreemptionDue) (_mayPreempt, _nextPreemption) = (false, context.Now + PreemptionPeriod);
+        foreach (PlacementGroup group in GroupsByPriority())
         {
             if (group.Queue.Count > 0 && FindWait(transaction, group, context.Now) is { } until)
             {
@@ -103,7 +121,8 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
                 continue;
             }
 
-            if (group.Queue.Count > 0)
+            bool isTried = group.Queue.Count > 0;
+            if (isTried)
             {
                 if (!context.HasRoom(1)) moreWork = true;
                 else if (group.Waiting.Count > 0) Join(group);
@@ -111,13 +130,41 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
             }
 
             moreWork |= group.Queue.Count > 0;
+            if (group.Queue.Count == 0 && !MayPreempt(group)) _preemption.Release(group.Key, queue);
+            else if (group.Queue.Count == 0 && (isTried || isPreemptionDue)) _mayPreempt |= !_preemption.MakeRoom(group, queue, context);
             if (group.Waiting.Count > 0) nextWake = ReconcileResult.Earlier(nextWake, Tell(transaction, group, context, reports));
             moreWork |= group.MustTell;
             if (group.Queue.Count == 0 && group.Waiting.Count == 0) _groups.Remove(group.Key);
         }
 
-        queue.Other = moreWork;
+        _mayPreempt &= _groups.Values.Any(MayPreempt);
+        if (_mayPreempt) nextWake = ReconcileResult.Earlier(nextWake, ClusterTime.Later(_nextPreemption, context.Now));
+        queue.Other = moreWork || caches.Load.Claims.HasNews;
         return new(!queue.IsEmpty, nextWake, reports.ToImmutable());
+    }
+
+    /// <summary>
+    /// A task that waits for other services is not scheduled yet, because it might take the place that they need.
+    /// </summary>
+    public static bool IsPending(TaskRecord? task) =>
+        task is { Status.State: TaskState.Pending, DesiredState: <= TaskState.Running, WaitsForOthers: false };
+
+    private PlacementGroup[] GroupsByPriority() =>
+        caches.Load.HasPriorities ? [.. _groups.Values.OrderByDescending(PriorityOf)] : [.. _groups.Values];
+
+    private int PriorityOf(PlacementGroup group) => caches.Load.PriorityOf(group.Key.ServiceId);
+
+    private bool MayPreempt(PlacementGroup group) =>
+        caches.Load.HasPriorities && group is { Waiting.Count: > 0, SlotWait: null, Filters.TakesRoom: true }
+        && PriorityOf(group) > caches.Load.LowestPriority;
+
+    /// <summary>Runs the filters. Room that is being made for a higher priority is not free, except for a slot that had it.</summary>
+    private FilterResult Check(StoreView view, PlacementGroup group, NodeInfo node, out ValueList<HostPort> ports)
+    {
+        NodeFilters filters = group.Filters!;
+        FilterResult result = filters.Check(view, node, ActiveOn(group, node.Id), out ports);
+        bool isClosed = result == FilterResult.Fits && filters.TakesRoom && _preemption.IsClosed(node.Id, PriorityOf(group));
+        return isClosed && filters.ClaimedOn(node).Own is null ? FilterResult.Resources : result;
     }
 
     private void WakeUsersOfClusterVolumes(WorkQueue queue)
@@ -147,12 +194,6 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
             queue.Nodes.Add(before.NodeId);
         if (after is { NodeId.IsNone: false } && before?.NodeId != after.NodeId) queue.Nodes.Add(after.NodeId);
     }
-
-    /// <summary>
-    /// A task that waits for other services is not scheduled yet, because it might take the place that they need.
-    /// </summary>
-    private static bool IsPending(TaskRecord? task) =>
-        task is { Status.State: TaskState.Pending, DesiredState: <= TaskState.Running, WaitsForOthers: false };
 
     /// <summary>Puts a task into its group, or takes it out.</summary>
     private void Sort(StoreView view, TaskId id)
@@ -212,9 +253,9 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
             int ordinal = _ordinals.GetOrAdd(id);
             foreach (PlacementGroup group in _groups.Values.Where(g => g.Waiting.Count > 0 && (g.Key.SlotNode.IsNone || g.Key.SlotNode == id)))
             {
-                FilterResult result = group.Filters!.Check(view, node, ActiveOn(group, id));
+                FilterResult result = Check(view, group, node, out _);
                 group.SetResult(ordinal, result);
-                bool isNewToVolumes = group.Filters.Data is { IsBound: true, IsOfClaims: false };
+                bool isNewToVolumes = group.Filters!.Data is { IsBound: true, IsOfClaims: false };
                 if (group.Filters.Data.IsBound) group.ForgetReasons();
 
                 // The nodes' volumes decide where the task first starts, and whether its data can be used.
@@ -287,14 +328,15 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
         bool hasSkipped = false;
         while (CanGoOn() && source.TryTake(out NodeInfo node))
         {
-            if (filters.Check(transaction, node, ActiveOn(group, node.Id), out ValueList<HostPort> ports) != FilterResult.Fits)
+            // A claimed place is for the slot that had it.
+            PendingTask next = filters.ClaimedOn(node).Own is { Heir: var heir } ? new(heir.StartAfter, heir.Id) : group.Queue.Min;
+            if (Check(transaction, group, node, out ValueList<HostPort> ports) != FilterResult.Fits || !group.Queue.Contains(next))
             {
                 hasSkipped = true;
                 if (homes?.IsSoonFree(node, filters, ActiveOn(group, node.Id)) == true) break;
                 continue;
             }
 
-            PendingTask next = group.Queue.Min;
             TaskRecord task = transaction.GetTask(next.Id)!;
             ValueList<AttachedAddress> addresses = task.Addresses;
             if (SlotAddresses.AreLacking(task, template))
@@ -371,7 +413,7 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
         IEnumerable<NodeInfo> asked = only.IsNone ? caches.Load.Nodes : caches.Load.Find(only) is { } own ? [own] : [];
         foreach (NodeInfo node in asked)
         {
-            if (node.Node is not null) group.SetResult(_ordinals.GetOrAdd(node.Id), group.Filters.Check(view, node, ActiveOn(group, node.Id)));
+            if (node.Node is not null) group.SetResult(_ordinals.GetOrAdd(node.Id), Check(view, group, node, out _));
         }
 
         Join(group);

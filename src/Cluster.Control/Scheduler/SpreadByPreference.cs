@@ -112,7 +112,7 @@ internal sealed class NodeQueue(SortedSet<NodeInfo>? ordered, CandidateRanking r
 {
     private const int FirstStep = 4, LongestStep = 64;
 
-    private static readonly NodeInfo End = new(new NodeId(UInt128.MaxValue)) { Active = int.MaxValue };
+    private static readonly NodeInfo End = new(new NodeId(UInt128.MaxValue)) { Active = int.MaxValue, IsUnderPressure = true };
 
     private readonly PriorityQueue<NodeInfo, Candidate> _queue = new(Math.Min(ordered?.Count ?? 0, ranking.Shares.Count));
 
@@ -180,6 +180,6 @@ internal sealed class NodeQueue(SortedSet<NodeInfo>? ordered, CandidateRanking r
         }
 
         _step = Math.Min(2 * _step, LongestStep);
-        _place = last is null ? null : new NodeInfo(last.Id) { Active = last.Active };
+        _place = last is null ? null : new NodeInfo(last.Id) { Active = last.Active, IsUnderPressure = last.IsUnderPressure };
     }
 }

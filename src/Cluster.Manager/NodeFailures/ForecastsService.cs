@@ -19,6 +19,7 @@ internal sealed class ForecastsService(
     ManagerEventLoop control,
     LeaderSignals signals,
     Func<VolumeSupervisor> volumes,
+    NodeRelay.InsightService insight,
     TimeProvider time
 ) : V1.Forecasts.ForecastsBase
 {
@@ -29,6 +30,9 @@ internal sealed class ForecastsService(
 
     /// <summary>The list begins no forecast after this time.</summary>
     private static readonly TimeSpan ListLimit = TimeSpan.FromSeconds(5);
+
+    /// <summary>A node that takes longer to report its usage is left out.</summary>
+    private static readonly TimeSpan UsageLimit = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan ListLifetime = TimeSpan.FromMinutes(1);
 
@@ -143,9 +147,21 @@ internal sealed class ForecastsService(
 
     private async Task<LeaderView> CaptureAsync(CancellationToken ct)
     {
+        V1.ReadPresentUsageResponse usage = await insight.ReadPresentUsageAsync(new(), UsageLimit, ct);
+        RecordedMemory memory = new(
+            usage.Nodes.ToDictionary(static one => NodeId.Parse(one.Key), static one => (long)one.Value.MemoryBytes),
+            usage.Services.ToDictionary(
+                static one => ServiceId.Parse(one.Key),
+                static one => (long)one.Value.MemoryBytes
+            )
+        );
         ManagerSignal[] managers = await signals.ReadManagersAsync(ct);
         StoreSnapshot state = await control.ReadForUserAsync(ct);
-        return await control.AskAsync(() => LeaderView.Capture(state, control.Core.Now, managers, volumes()), ct);
+        LeaderView leader = await control.AskAsync(
+            () => LeaderView.Capture(state, control.Core.Now, managers, volumes()),
+            ct
+        );
+        return leader with { Memory = memory };
     }
 
     private async Task<T> InTurnAsync<T>(Func<CancellationToken, Task<T>> compute, CancellationToken ct)

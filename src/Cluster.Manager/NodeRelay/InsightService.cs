@@ -41,8 +41,11 @@ internal sealed class InsightService(NodeExec exec, Observed<StoreSnapshot> comm
         };
     }
 
-    public override async Task<ReadPresentUsageResponse> ReadPresentUsage(
-        ReadPresentUsageRequest request, ServerCallContext context)
+    public override Task<ReadPresentUsageResponse> ReadPresentUsage(ReadPresentUsageRequest request, ServerCallContext context) =>
+        ReadPresentUsageAsync(request, limit: null, context.CancellationToken);
+
+    /// <param name="limit">How long to wait for the nodes, if not as long as usual.</param>
+    public async Task<ReadPresentUsageResponse> ReadPresentUsageAsync(ReadPresentUsageRequest request, TimeSpan? limit, CancellationToken ct)
     {
         StoreSnapshot view = committed.Current;
         ILookup<string, ServiceId> ids = view.Services.ToLookup(static one => one.Spec.Name, static one => one.Id);
@@ -62,7 +65,7 @@ internal sealed class InsightService(NodeExec exec, Observed<StoreSnapshot> comm
                     && (task.ServiceId.ToString() == request.TasksOf || task.NodeId.ToString() == request.TasksOf))
                     usage.Tasks.At(id).Add(figures);
             }
-        }, context.CancellationToken);
+        }, limit, ct);
         return usage;
     }
 

@@ -29,14 +29,19 @@ internal sealed class NodeQuestions(
     /// <param name="ask">Returns the question for a node.</param>
     /// <param name="take">Gets each answer, one at a time.</param>
     /// <param name="ct">Cancels the call.</param>
-    public async Task<NodeCoverage> AskAsync(
+    public Task<NodeCoverage> AskAsync(
         IEnumerable<NodeRecord> nodes, Func<NodeRecord, NodeQuestion> ask, Action<NodeRecord, NodeAnswer> take,
+        CancellationToken ct) => AskAsync(nodes, ask, take, limit: null, ct);
+
+    /// <summary>The same, with a shorter time for all answers.</summary>
+    public async Task<NodeCoverage> AskAsync(
+        IEnumerable<NodeRecord> nodes, Func<NodeRecord, NodeQuestion> ask, Action<NodeRecord, NodeAnswer> take, TimeSpan? limit,
         CancellationToken ct)
     {
         ILookup<bool, NodeRecord> ready = nodes.ToLookup(static node => node.Status.State == NodeState.Ready);
         List<string> silent = [.. ready[false].Take(MaxNodes).Select(static node => node.Spec.Name)];
         Lock turn = new();
-        using CancellationTokenSource timeout = new(CallTimeout, time);
+        using CancellationTokenSource timeout = new(limit ?? CallTimeout, time);
         ParallelOptions options = new() { MaxDegreeOfParallelism = MaxAtOnceForCall, CancellationToken = ct };
         await Parallel.ForEachAsync(ready[true].Take(MaxNodes), options, async (node, token) =>
         {

@@ -123,6 +123,9 @@ internal enum Breach
     /// <summary>A task of a silent node was given up too early, or serves although it must not.</summary>
     StandInBroken,
 
+    /// <summary>A task has lost its place to one of equal or lower priority.</summary>
+    PlaceLost,
+
     /// <summary>A node without a leader has left a crashed container alone.</summary>
     NotRestarted,
 

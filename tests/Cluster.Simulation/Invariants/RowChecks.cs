@@ -13,6 +13,7 @@ internal sealed class RowChecks(SimulationWorld world)
     private readonly UpdateChecks _updates = new(world);
     private readonly MigrationChecks _migrations = new(world);
     private readonly MemberChecks _members = new(world);
+    private readonly PlaceChecks _places = new(world);
     private readonly SlotChecks _slots = new(world);
     private readonly VolumeChecks _volumes = new(world);
 
@@ -71,6 +72,7 @@ internal sealed class RowChecks(SimulationWorld world)
         else DependencyChecks.Check(world, before, batch, state);
         AllocationChecks.Check(batch, state);
         _members.Check(before, batch, state);
+        _places.Check(before, batch, state);
         world.StackChecks.Check(before, batch, state);
         FileChecks.Check(world, batch);
         _updates.Check(before, batch, state);

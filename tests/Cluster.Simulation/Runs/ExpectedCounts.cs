@@ -28,6 +28,7 @@ internal static class ExpectedCounts
         "unchanged: stack.deploy", "stack: gone", "update: Updating to Completed", "update: Updating to Paused", "update: Paused to Updating",
         "update: Updating to RollbackStarted", "update: RollbackStarted to RollbackCompleted", "update: RollbackStarted to RollbackPaused",
         "global: task for a node", "global: slot given up", "update: checked for its width", "update: both tasks of a slot",
+        "priority: task preempted", "priority: task placed beside a kept place",
         "job: run", "job: run Completed", "job: run Cancelled", "job: run Skipped", "job: task within the limit",
         "client: asked again", "client: first answer again", "client: answer lost",
         "client: NotLeader", "client: Unknown", "client: Refused", "session: expired", "session: given up by agent", "leader: liveness",

@@ -38,7 +38,7 @@ internal sealed class ServiceDrafts(Random random)
             Generic = name[^1] == '4' ? [new GenericResource("gpu", 1)] : [],
         },
         Restart = Restart(),
-        Placement = Placement(),
+        Placement = Placement() with { Priority = name[^1] switch { '4' or '7' => 10, '6' => 5, '1' or '8' => -5, _ => 0 } },
         Ports = Ports(),
         Update =
             Policy() with { FailureAction = random.Pick([UpdateFailureAction.Pause, UpdateFailureAction.Continue, UpdateFailureAction.Rollback]) },

@@ -67,7 +67,7 @@ internal static class ControlInvariants
         }
 
         foreach (((NodeId id, string kind), long sum) in amounts)
-            Assert.True(view.GetNode(id) is not { } node || sum <= node.Description.Generic.Single(one => one.Kind == kind).Count, $"{kind} of {id}");
+            Assert.True(view.GetNode(id) is not { } node || sum <= node.Description.FindGeneric(kind)!.Count, $"{kind} of {id}");
 
         Assert.All(view.Templates, t => Assert.True(view.IsTemplateUsed(t.Id) || view is WorkingTransaction));
     }

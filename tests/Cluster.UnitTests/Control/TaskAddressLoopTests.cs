@@ -117,6 +117,11 @@ public sealed class TaskAddressLoopTests
 
         _scene.Report(_scene.TasksOf(web).First(t => t.Status.State == TaskState.Running), TaskState.Failed);
         _scene.AgentsObey();
+
+        // The address stays with the failed slot while that waits for its restart delay.
+        Assert.Equal(3, _scene.TasksOf(web).Count(t => t.Status.State == TaskState.Running));
+        _scene.Advance(TimeSpan.FromSeconds(11));
+        _scene.AgentsObey();
         Assert.Equal(4, _scene.TasksOf(web).Count(t => t.Status.State == TaskState.Running));
         Assert.All(_scene.TasksOf(web).Where(t => t.Status.State == TaskState.Running), t => Assert.Empty(t.Status.Error));
 

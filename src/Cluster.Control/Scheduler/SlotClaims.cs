@@ -1,0 +1,186 @@
+using Cluster.Control.Orchestrator;
+
+namespace Cluster.Control.Scheduler;
+
+/// <summary>What a task that has ended leaves to its replacement: its place on the node, and an address in each network.</summary>
+/// <param name="Previous">The task that has ended.</param>
+/// <param name="Heir">The slot's task without a node. It is <paramref name="Previous"/> until that has been replaced.</param>
+/// <param name="Reservation">The reservation of <paramref name="Previous"/>.</param>
+internal sealed record SlotClaim(TaskRecord Previous, TaskRecord Heir, Resources Reservation)
+{
+    /// <summary>The latest first. It is the one that certainly had the place.</summary>
+    public static readonly IComparer<SlotClaim> Order = Comparer<SlotClaim>.Create(
+        static (a, b) =>
+            (b.Previous.Status.Since.Ticks, b.Previous.Id).CompareTo((a.Previous.Status.Since.Ticks, a.Previous.Id))
+    );
+
+    public bool NeedsAddresses => Heir == Previous || Heir.Status.State == TaskState.New;
+}
+
+/// <summary>
+/// Finds the slots between the end of a task and the placement of its replacement. No other task gets what they claim.
+/// It is a cache of the task records, and is up to date after <see cref="Refresh"/>.
+/// </summary>
+internal sealed class SlotClaims
+{
+    private static readonly SortedSet<SlotClaim> None = new(SlotClaim.Order);
+
+    private readonly Dictionary<SlotKey, SlotClaim> _claims = [];
+    private readonly Dictionary<NodeId, SortedSet<SlotClaim>> _ofNode = [];
+    private readonly Dictionary<NetworkId, SortedSet<TaskId>> _heirsOfNetwork = [];
+    private readonly HashSet<SlotKey> _outdated = [];
+
+    /// <summary>The nodes whose claims have changed. The scheduler empties it.</summary>
+    public SortedSet<NodeId> ChangedNodes { get; } = [];
+
+    /// <summary>The networks whose claims have changed. The allocator empties it.</summary>
+    public SortedSet<NetworkId> ChangedNetworks { get; } = [];
+
+    public bool HasNews => _outdated.Count + ChangedNodes.Count + ChangedNetworks.Count > 0;
+
+    public bool Has(SlotKey slot) => _claims.ContainsKey(slot);
+
+    public IReadOnlyCollection<SlotClaim> On(NodeId node) =>
+        _ofNode.Count > 0 && _ofNode.TryGetValue(node, out SortedSet<SlotClaim>? claims) ? claims : None;
+
+    /// <summary>Returns the tasks that are owed an address of the network, and have none yet.</summary>
+    public IReadOnlySet<TaskId> HeirsOn(NetworkId network) =>
+        _heirsOfNetwork.GetValueOrDefault(network)
+        ?? (IReadOnlySet<TaskId>)System.Collections.Frozen.FrozenSet<TaskId>.Empty;
+
+    /// <param name="hasReservation">Whether the task's template reserves CPU or memory.</param>
+    public void Apply(TaskRecord task, bool hasReservation)
+    {
+        SlotKey slot = WorkQueue.SlotOf(task);
+        if (_claims.Count > 0 && _claims.TryGetValue(slot, out SlotClaim? claim))
+        {
+            _outdated.Add(slot);
+            if (task.Id == claim.Heir.Id && task.HoldsNode())
+            {
+                Remove(slot); // the scheduler goes on to the next task before it refreshes
+            }
+        }
+        else if (!task.IsLive() && (hasReservation || HasMoreToLeave(task)))
+        {
+            _outdated.Add(slot);
+        }
+    }
+
+    /// <summary>The constraints or the node's labels may no longer allow the heir there.</summary>
+    public void Review(Func<SlotClaim, bool> isAffected) =>
+        _outdated.UnionWith(_claims.Where(claim => isAffected(claim.Value)).Select(static claim => claim.Key));
+
+    public void Refresh(StoreView view)
+    {
+        foreach (SlotKey slot in _outdated)
+        {
+            SlotClaim? claim = Find(view, slot);
+            if (claim != _claims.GetValueOrDefault(slot))
+            {
+                Remove(slot);
+                Add(slot, claim);
+            }
+        }
+
+        _outdated.Clear();
+    }
+
+    public void Clear()
+    {
+        _claims.Clear();
+        _ofNode.Clear();
+        _heirsOfNetwork.Clear();
+        _outdated.Clear();
+        ChangedNodes.Clear();
+        ChangedNetworks.Clear();
+    }
+
+    private static bool HasMoreToLeave(TaskRecord task) =>
+        task.Addresses.Count + task.HostPorts.Count + task.Generic.Count > 0;
+
+    private static SlotClaim? Find(StoreView view, SlotKey slot)
+    {
+        TaskRecord? previous = null;
+        TaskRecord? heir = null;
+        foreach (TaskRecord task in view.TasksOfSlot(slot.ServiceId, slot.Slot))
+        {
+            if (task.NodeId.IsNone)
+            {
+                heir = task.IsCurrent() ? task : heir;
+            }
+            else if (task.TakesSlot() && !IsOnlyPull(view, task) && IsNewest(task))
+            {
+                previous = task;
+            }
+        }
+
+        if (previous is null || previous.IsLive() || previous.WasPreempted)
+        {
+            return null;
+        }
+
+        heir ??= previous.IsCurrent() ? previous : null;
+        if (heir is null || view.GetService(slot.ServiceId) is not { Removing: false } service)
+        {
+            return null;
+        }
+
+        bool isNewRun = service.Spec.Mode.IsJob() && !RestartPolicyRules.WantsSuccessor(service, previous);
+        bool isMisplaced =
+            view.GetNode(previous.NodeId) is { } node && !PlacementConstraints.Of(service.Spec.Placement).Matches(node);
+        Resources reservation = view.GetTemplate(previous.Template)?.Resources.Reservations ?? default;
+        return isNewRun || isMisplaced ? null : new(previous, heir, reservation);
+
+        bool IsNewest(TaskRecord task) => previous is null || TaskHandover.IsNewer(task, previous);
+    }
+
+    /// <summary>A task that only pulled an image keeps its row if it has failed, and has nothing to leave.</summary>
+    private static bool IsOnlyPull(StoreView view, TaskRecord task) =>
+        task.IsPrePull()
+        || (!HasMoreToLeave(task) && view.GetTemplate(task.Template)?.Resources.Reservations == default(Resources));
+
+    private void Add(SlotKey slot, SlotClaim? claim)
+    {
+        if (claim is null)
+        {
+            return;
+        }
+
+        _claims[slot] = claim;
+        NodeId node = claim.Previous.NodeId;
+        _ofNode.TryAdd(node, new(SlotClaim.Order));
+        _ofNode[node].Add(claim);
+        ChangedNodes.Add(node);
+        foreach (AttachedAddress address in claim.NeedsAddresses ? claim.Previous.Addresses : [])
+        {
+            _heirsOfNetwork.TryAdd(address.NetworkId, []);
+            _heirsOfNetwork[address.NetworkId].Add(claim.Heir.Id);
+            ChangedNetworks.Add(address.NetworkId);
+        }
+    }
+
+    private void Remove(SlotKey slot)
+    {
+        if (!_claims.Remove(slot, out SlotClaim? claim))
+        {
+            return;
+        }
+
+        RemoveFrom(_ofNode, claim.Previous.NodeId, claim);
+        ChangedNodes.Add(claim.Previous.NodeId);
+        foreach (AttachedAddress address in claim.NeedsAddresses ? claim.Previous.Addresses : [])
+        {
+            RemoveFrom(_heirsOfNetwork, address.NetworkId, claim.Heir.Id);
+            ChangedNetworks.Add(address.NetworkId);
+        }
+    }
+
+    private static void RemoveFrom<TKey, TItem>(Dictionary<TKey, SortedSet<TItem>> sets, TKey key, TItem item)
+        where TKey : notnull
+    {
+        if (sets.TryGetValue(key, out SortedSet<TItem>? set) && set.Remove(item) && set.Count == 0)
+        {
+            sets.Remove(key);
+        }
+    }
+}

@@ -11,7 +11,7 @@ namespace Cluster.Control.Allocator;
 /// </summary>
 internal sealed class TaskAddressLoop(NodeSet load) : IControlLoop
 {
-    /// <summary>The tasks that wait for an address, each on one network.</summary>
+    /// <summary>The tasks that wait for an address, on each network that is full.</summary>
     private readonly TasksByNetwork _waiters = new();
 
     /// <summary>The tasks that have addresses, and fit on no node.</summary>
@@ -81,7 +81,7 @@ internal sealed class TaskAddressLoop(NodeSet load) : IControlLoop
     {
         bool isIdle = exists && task.IsCurrent() && task.Status.State == TaskState.Pending && TaskReplacement.HasNoPlace(task);
         if (isIdle == _idle.Contains(task.Id)) return;
-        NetworkId[] networks = [.. task.Addresses.Select(static address => address.NetworkId)];
+        NetworkId[] networks = isIdle ? [.. task.Addresses.Select(static address => address.NetworkId)] : _idle.NetworksOf(task.Id);
         _idle.Remove(task.Id);
         if (isIdle) _idle.Add(task, networks);
         queue.Networks.UnionWith(networks.Where(_waiters.IsAnyOn));
@@ -100,17 +100,16 @@ internal sealed class TaskAddressLoop(NodeSet load) : IControlLoop
             while (_waiters.Of(network, service) is { Count: > 0 } tasks)
             {
                 TaskId next = tasks.Min;
-                if (!MayTake(sources.Of(network)!, next))
+                if (MayTake(sources.Of(network)!, next))
                 {
-                    if (HasIdleTask(service) || FindDonor(transaction, network) is not { } donor) break;
-                    if (!context.HasRoom(TaskReplacement.Rows + TaskClaims.CountOf(donor) + sources.Count)) return false;
-                    TakeBack(donor, context);
-                    sources.Save(context);
+                    if (!Reconcile(transaction, next, sources, queue, context)) return false;
+                    continue;
                 }
-                else if (!Reconcile(transaction, next, sources, queue, context))
-                {
-                    return false;
-                }
+
+                if (HasIdleTask(service) || FindDonorFor(transaction, next, network, sources) is not { } donor) break;
+                if (!context.HasRoom(TaskReplacement.Rows + TaskClaims.CountOf(donor) + sources.Count)) return false;
+                TakeBack(donor, context);
+                sources.Save(context);
             }
         }
 
@@ -123,6 +122,16 @@ internal sealed class TaskAddressLoop(NodeSet load) : IControlLoop
     {
         IReadOnlySet<TaskId> heirs = load.Claims.HeirsOn(source.NetworkId);
         return source.HasMoreThan(heirs.Contains(task) ? 0 : heirs.Count);
+    }
+
+    /// <summary>Returns null unless the waiter can get an address in each of its networks, or this one would be of no use.</summary>
+    private TaskRecord? FindDonorFor(StoreView view, TaskId waiter, NetworkId network, AddressAllocators sources)
+    {
+        if (view.GetTask(waiter) is not { Status.State: TaskState.New, DesiredState: <= TaskState.Running } task) return null;
+        NetworkId[] full = [.. SourcesOf(view, task, sources).Where(one => !MayTake(one, waiter)).Select(static one => one.NetworkId)];
+        _waiters.Remove(waiter);
+        _waiters.Add(task, [.. full.Append(network).Distinct()]);
+        return full.All(one => _idle.Of(one, task.ServiceId) is null && FindDonor(view, one) is not null) ? FindDonor(view, network) : null;
     }
 
     /// <summary>Each service keeps one idle task, so two services cannot take an address from each other for ever.</summary>
@@ -141,12 +150,12 @@ internal sealed class TaskAddressLoop(NodeSet load) : IControlLoop
     private bool Reconcile(WorkingTransaction transaction, TaskId id, AddressAllocators sources, WorkQueue queue, ReconcileContext context)
     {
         if (!context.MayStart(1 + sources.Count)) return false;
+
+        // The next waiter of its service may find a donor.
+        if (_waiters.Contains(id)) queue.Networks.UnionWith(_waiters.NetworksOf(id).Where(_idle.IsAnyOn));
         if (transaction.GetTask(id) is { Status.State: TaskState.New, DesiredState: <= TaskState.Running } task)
         {
-            // Most tasks are on no network.
-            AddressAllocator[] networks = transaction.GetTemplate(task.Template) is { } template && template.Networks.Count + template.Ports.Count > 0
-                ? [.. NetworksOf(transaction, task, template).Select(sources.Of).OfType<AddressAllocator>()]
-                : [];
+            AddressAllocator[] networks = SourcesOf(transaction, task, sources);
             if (!context.HasRoom(1 + networks.Length + sources.Count)) return false;
             AddressAllocator? full = Array.Find(networks, network => !MayTake(network, id));
             _waiters.Remove(id);
@@ -161,8 +170,8 @@ internal sealed class TaskAddressLoop(NodeSet load) : IControlLoop
             }
             else
             {
-                if (_waiters.Of(full.NetworkId, task.ServiceId) is null && _idle.IsAnyOn(full.NetworkId)) queue.Networks.Add(full.NetworkId);
-                _waiters.Add(task, [full.NetworkId]);
+                _waiters.Add(task, [.. networks.Where(network => !MayTake(network, id)).Select(static network => network.NetworkId)]);
+                queue.Networks.UnionWith(_waiters.NetworksOf(id).Where(_idle.IsAnyOn));
                 if (task.Status.Error != full.Explain()) context.Put(task, task with { Status = task.Status with { Error = full.Explain() } });
             }
         }
@@ -175,6 +184,12 @@ internal sealed class TaskAddressLoop(NodeSet load) : IControlLoop
         queue.Tasks.Remove(id);
         return true;
     }
+
+    /// <summary>Most tasks are on no network.</summary>
+    private static AddressAllocator[] SourcesOf(StoreView view, TaskRecord task, AddressAllocators sources) =>
+        view.GetTemplate(task.Template) is { } template && template.Networks.Count + template.Ports.Count > 0
+            ? [.. NetworksOf(view, task, template).Select(sources.Of).OfType<AddressAllocator>()]
+            : [];
 
     /// <summary>A member gets the addresses of its slot later, with its node (<see cref="SlotAddresses"/>).</summary>
     private static IEnumerable<NetworkId> NetworksOf(StoreView view, TaskRecord task, TaskTemplate template) =>

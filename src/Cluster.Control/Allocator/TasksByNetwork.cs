@@ -12,6 +12,8 @@ internal sealed class TasksByNetwork
 
     public bool IsAnyOn(NetworkId network) => _networks.ContainsKey(network);
 
+    public NetworkId[] NetworksOf(TaskId task) => _tasks[task].Networks;
+
     public IEnumerable<ServiceId> ServicesOn(NetworkId network) =>
         _networks.GetValueOrDefault(network)?.Keys ?? Enumerable.Empty<ServiceId>();
 

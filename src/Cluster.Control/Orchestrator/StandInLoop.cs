@@ -84,13 +84,14 @@ internal sealed class StandInLoop : IControlLoop
             _watched.Add(slot);
             ServiceRecord service = transaction.GetService(slot.ServiceId)!;
             TaskRecord[] replacements = Array.FindAll(tasks, task => Replaces(service, task, standIn));
-            if (!IsNeeded(transaction, standIn, replacements))
+            bool isBack = IsUp(transaction, standIn) && !replacements.Any(HasStarted);
+            if (!IsNeeded(transaction, standIn, replacements, isBack))
             {
                 context.Put(standIn, standIn with { ServesUntilReplaced = false });
                 return;
             }
 
-            if (IsUp(transaction, standIn) && !replacements.Any(HasStarted))
+            if (isBack)
             {
                 TakeBack(transaction, service, standIn, replacements, context);
                 return;
@@ -102,9 +103,11 @@ internal sealed class StandInLoop : IControlLoop
     private static bool Replaces(ServiceRecord service, TaskRecord task, TaskRecord standIn) =>
         task.IsCurrent() && (task.Template == standIn.Template || service.Update?.Trial is null);
 
-    private static bool IsNeeded(StoreView view, TaskRecord standIn, TaskRecord[] replacements)
+    /// <param name="isBack">Whether it would be taken back. A drain then moves a member within the limit of its set.</param>
+    private static bool IsNeeded(StoreView view, TaskRecord standIn, TaskRecord[] replacements, bool isBack)
     {
-        if (replacements.Length == 0 || !StandInRules.MayContinue(view, standIn))
+        bool outlastsDrain = isBack && view.GetService(standIn.ServiceId)?.Spec.HasMembers() == true;
+        if (replacements.Length == 0 || !StandInRules.MayContinue(view, standIn, outlastsDrain))
         {
             return false;
         }

@@ -20,9 +20,12 @@ internal static class StandInRules
     }
 
     /// <summary>Whether the task's node, service and volumes still allow it to run.</summary>
-    public static bool MayContinue(StoreView view, TaskRecord task)
+    public static bool MayContinue(StoreView view, TaskRecord task, bool outlastsDrain = false)
     {
-        if (view.GetNode(task.NodeId) is not { Status.HasLeft: false, Spec.Availability: not NodeAvailability.Drain })
+        if (
+            view.GetNode(task.NodeId) is not { Status.HasLeft: false } node
+            || (node.Spec.Availability == NodeAvailability.Drain && !outlastsDrain)
+        )
         {
             return false;
         }

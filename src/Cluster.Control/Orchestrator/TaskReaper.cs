@@ -11,7 +11,7 @@ internal sealed class TaskReaper(ControlLoopCaches caches) : IControlLoop
 {
     private ClusterTime _orphanedUntil;
 
-    /// <summary>The slots that keep an ended task beyond the history limit, because their claim is derived from it.</summary>
+    /// <summary>The slots that keep an ended task regardless of the history limit, because their claim is derived from it.</summary>
     private readonly HashSet<SlotKey> _claiming = [];
 
     public void OnEvent(Change change, WorkQueue queue)
@@ -21,8 +21,7 @@ internal sealed class TaskReaper(ControlLoopCaches caches) : IControlLoop
             case { After: TaskRecord after }:
                 // A new task in a slot that held only a terminated task lets that task be deleted.
                 bool isSuccessor = change.Before is null && after.DesiredState == TaskState.Ready;
-                bool mayHaveClaimed = _claiming.Count > 0 && _claiming.Remove(WorkQueue.SlotOf(after));
-                if (isSuccessor || mayHaveClaimed || after.DesiredState >= TaskState.Shutdown || after.Status.State.IsTerminal())
+                if (isSuccessor || after.DesiredState >= TaskState.Shutdown || after.Status.State.IsTerminal())
                     queue.Slots.Add(WorkQueue.SlotOf(after));
                 if (change.Before is null && !after.NodeId.IsNone && caches.Load.IsGone(after.NodeId)) queue.Nodes.Add(after.NodeId);
 
@@ -59,6 +58,9 @@ internal sealed class TaskReaper(ControlLoopCaches caches) : IControlLoop
 
     public ReconcileResult Reconcile(WorkingTransaction transaction, WorkQueue queue, ReconcileContext context)
     {
+        caches.Load.Claims.Refresh(transaction);
+        queue.Slots.UnionWith(_claiming.Where(slot => !caches.Load.Claims.Has(slot)));
+        _claiming.RemoveWhere(slot => !caches.Load.Claims.Has(slot));
         ClusterSpec spec = transaction.Cluster?.Spec ?? new();
         ClusterTime? nextOrphan = MarkOverdueNodes(queue, spec, context.Now);
         if (spec.TaskHistoryLimit == 0)
@@ -147,9 +149,9 @@ internal sealed class TaskReaper(ControlLoopCaches caches) : IControlLoop
         }
 
         int limit = spec.TaskHistoryLimit == 0 && NeedsFailures(transaction.GetService(slot.ServiceId)) ? 1 : spec.TaskHistoryLimit;
-        _claiming.Remove(slot);
-        if (limit == 0 && caches.Load.Claims.Has(slot) && _claiming.Add(slot)) limit = 1;
-        if (!Trim(transaction, ended, hasCurrent, limit, context)) return false;
+        TaskId claiming = caches.Load.Claims.PreviousOf(slot);
+        if (ended.Exists(task => task.Id == claiming)) _claiming.Add(slot);
+        if (!Trim(transaction, ended, hasCurrent, limit, claiming, context)) return false;
         if (!any && transaction.GetRestartHistory(slot) is { } history)
         {
             if (!context.HasRoom(1)) return false;
@@ -166,7 +168,7 @@ internal sealed class TaskReaper(ControlLoopCaches caches) : IControlLoop
     /// Keeps the newest terminated tasks. The last one is kept regardless of the limit if it is all that occupies a
     /// slot that is not restarted.
     /// </summary>
-    private static bool Trim(StoreView view, List<TaskRecord> ended, bool hasCurrent, int limit, ReconcileContext context)
+    private static bool Trim(StoreView view, List<TaskRecord> ended, bool hasCurrent, int limit, TaskId claiming, ReconcileContext context)
     {
         bool isMemory = !hasCurrent && ended.Exists(static task => task.TakesSlot());
         int keep = limit < 0 ? int.MaxValue : isMemory ? Math.Max(limit, 1) : limit;
@@ -177,7 +179,7 @@ internal sealed class TaskReaper(ControlLoopCaches caches) : IControlLoop
 
             // A task that never had a node has no useful history, and would keep its allocated addresses.
             bool hasNode = view.GetNode(task.NodeId) is not null;
-            if (i < keep && (hasNode || (isMemory && i == 0))) continue;
+            if (task.Id == claiming || (i < keep && (hasNode || (isMemory && i == 0)))) continue;
             if (!Delete(task, context)) return false;
         }
 

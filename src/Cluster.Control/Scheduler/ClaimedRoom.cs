@@ -37,13 +37,13 @@ internal sealed record ClaimedRoom
     private bool Admits(NodeInfo node, SlotClaim claim) =>
         node.Has(Resources + claim.Reservation)
         && claim.Previous.Generic.All(one => node.FreeOf(one.Kind) - CountOf(one.Kind) >= one.Count)
-        && !claim.Previous.HostPorts.Any(port => Has(port.Protocol, port.PublishedPort));
+        && !claim.HostPorts.Any(port => Has(port.Protocol, port.PublishedPort));
 
     private ClaimedRoom With(SlotClaim claim) =>
         this with
         {
             Resources = Resources + claim.Reservation,
             Generic = [.. Generic, .. claim.Previous.Generic],
-            HostPorts = [.. HostPorts, .. claim.Previous.HostPorts],
+            HostPorts = [.. HostPorts, .. claim.HostPorts],
         };
 }

@@ -182,7 +182,9 @@ internal sealed class NodeFilters
 
     /// <summary>Returns what other slots claim on the node, and the claim of one of these tasks.</summary>
     public ClaimedRoom ClaimedOn(NodeInfo node) =>
-        TakesRoom && Load.Claims.On(node.Id) is { Count: > 0 } claims ? ClaimedRoom.Of(node, claims, _isOwn) : ClaimedRoom.None;
+        TakesRoom && Load.Claims.On(node.Id) is { Count: > 0 } claims && node.Node is not null
+            ? ClaimedRoom.Of(node, claims, _isOwn)
+            : ClaimedRoom.None;
 
     /// <summary>
     /// Returns all reasons why the node cannot take one more task, whereas

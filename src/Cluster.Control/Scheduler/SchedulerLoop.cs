@@ -14,7 +14,9 @@ namespace Cluster.Control.Scheduler;
 /// </summary>
 internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
 {
-    /// <summary>A search for tasks to preempt reads the tasks of all nodes, so other changes repeat it at most this often.</summary>
+    /// <summary>A search for tasks to preempt reads the tasks of all nodes. With more than these, changes do not repeat it at once.</summary>
+    private const int MaxTasksOfQuickSearch = 1_000;
+
     private static readonly TimeSpan PreemptionPeriod = TimeSpan.FromSeconds(1);
 
     private readonly SortedDictionary<GroupKey, PlacementGroup> _groups = [];
@@ -50,7 +52,7 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
     public void OnEvent(Change change, WorkQueue queue)
     {
         queue.Other |= caches.Load.Claims.HasNews;
-        if (caches.Load.HasPriorities && !_mayPreempt && _groups.Count > 0 && MemberSet.MayChange(change)) _mayPreempt = queue.Other = true;
+        if (caches.Load.HasPriorities && !_mayPreempt && _groups.Count > 0) _mayPreempt = queue.Other = true;
         if (_waitingInSlot.Count > 0 && (change.Table is Table.AddressClaims or Table.SlotAddresses || MemberSet.MayChange(change)))
         {
             queue.Services.UnionWith(_waitingInSlot);
@@ -112,7 +114,8 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
         bool moreWork = false;
         ClusterTime? nextWake = null;
         bool isPreemptionDue = _mayPreempt && context.Now >= _nextPreemption;
-        if (isPreemptionDue) (_mayPreempt, _nextPreemption) = (false, context.Now + PreemptionPeriod);
+        if (isPreemptionDue) _mayPreempt = false;
+        if (isPreemptionDue && transaction.CountOf(Table.Tasks) > MaxTasksOfQuickSearch) _nextPreemption = context.Now + PreemptionPeriod;
         foreach (PlacementGroup group in GroupsByPriority())
         {
             if (group.Queue.Count > 0 && FindWait(transaction, group, context.Now) is { } until)
@@ -138,8 +141,8 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
         }
 
         _mayPreempt &= _groups.Values.Any(MayPreempt);
-        if (_mayPreempt) nextWake = ReconcileResult.Earlier(nextWake, ClusterTime.Later(_nextPreemption, context.Now));
-        queue.Other = moreWork || caches.Load.Claims.HasNews;
+        if (_mayPreempt && _nextPreemption > context.Now) nextWake = ReconcileResult.Earlier(nextWake, _nextPreemption);
+        queue.Other = moreWork || caches.Load.Claims.HasNews || (_mayPreempt && context.Now >= _nextPreemption);
         return new(!queue.IsEmpty, nextWake, reports.ToImmutable());
     }
 

@@ -14,6 +14,9 @@ internal sealed record SlotClaim(TaskRecord Previous, TaskRecord Heir, Resources
             (b.Previous.Status.Since.Ticks, b.Previous.Id).CompareTo((a.Previous.Status.Since.Ticks, a.Previous.Id))
     );
 
+    /// <summary>The host ports of <see cref="Previous"/> that its spec names. The heir can do with any others.</summary>
+    public ValueList<HostPort> HostPorts { get; init; } = [];
+
     public bool NeedsAddresses => Heir == Previous || Heir.Status.State == TaskState.New;
 }
 
@@ -39,6 +42,9 @@ internal sealed class SlotClaims
     public bool HasNews => _outdated.Count + ChangedNodes.Count + ChangedNetworks.Count > 0;
 
     public bool Has(SlotKey slot) => _claims.ContainsKey(slot);
+
+    /// <summary>Returns the task from which the slot's claim is derived, or none.</summary>
+    public TaskId PreviousOf(SlotKey slot) => _claims.GetValueOrDefault(slot)?.Previous.Id ?? default;
 
     public IReadOnlyCollection<SlotClaim> On(NodeId node) =>
         _ofNode.Count > 0 && _ofNode.TryGetValue(node, out SortedSet<SlotClaim>? claims) ? claims : None;
@@ -128,8 +134,13 @@ internal sealed class SlotClaims
         bool isNewRun = service.Spec.Mode.IsJob() && !RestartPolicyRules.WantsSuccessor(service, previous);
         bool isMisplaced =
             view.GetNode(previous.NodeId) is { } node && !PlacementConstraints.Of(service.Spec.Placement).Matches(node);
-        Resources reservation = view.GetTemplate(previous.Template)?.Resources.Reservations ?? default;
-        return isNewRun || isMisplaced ? null : new(previous, heir, reservation);
+        TaskTemplate? template = view.GetTemplate(previous.Template);
+        IEnumerable<HostPort> named = previous.HostPorts.Where(port =>
+            template?.Ports.Any(spec => spec.PublishedPort == port.PublishedPort) == true
+        );
+        return isNewRun || isMisplaced
+            ? null
+            : new(previous, heir, template?.Resources.Reservations ?? default) { HostPorts = [.. named] };
 
         bool IsNewest(TaskRecord task) => previous is null || TaskHandover.IsNewer(task, previous);
     }
@@ -168,6 +179,9 @@ internal sealed class SlotClaims
 
         RemoveFrom(_ofNode, claim.Previous.NodeId, claim);
         ChangedNodes.Add(claim.Previous.NodeId);
+
+        // Without its claim, an heir that fits on no node may have to give its addresses up.
+        ChangedNetworks.UnionWith(claim.Heir.Addresses.Select(static address => address.NetworkId));
         foreach (AttachedAddress address in claim.NeedsAddresses ? claim.Previous.Addresses : [])
         {
             RemoveFrom(_heirsOfNetwork, address.NetworkId, claim.Heir.Id);

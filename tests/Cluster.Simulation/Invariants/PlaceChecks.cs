@@ -56,6 +56,11 @@ internal sealed class PlaceChecks(SimulationWorld world)
             .Select(static change => change.After);
         foreach (TaskRecord task in placed)
         {
+            _left.Remove(new(task.ServiceId, task.Slot));
+        }
+
+        foreach (TaskRecord task in placed)
+        {
             CheckRoom(state, task);
         }
     }
@@ -135,7 +140,9 @@ internal sealed class PlaceChecks(SimulationWorld world)
         BreachException.Require(
             fits,
             Breach.PlaceLost,
-            $"v{state.Version}: {Short.Of(state, placed)} takes the place of {Short.Of(state, waiting[0].Task)} on {node.Name}"
+            $"v{state.Version}: {Short.Of(state, placed)} takes the place of "
+                + $"{string.Join(", ", waiting.Select(one => Short.Of(state, one.Task)))} on {node.Name}, "
+                + $"where {needed} of {node.Description.Resources} are needed"
         );
 
         bool IsFixed(HostPort port) =>

@@ -76,6 +76,10 @@ internal sealed class UpdateChecks(SimulationWorld world)
 
     private static bool Runs(StoreSnapshot state, TaskRecord task) => task.DesiredState == TaskState.Running && HasCome(state, task);
 
+    /// <summary>Whether a task that had been given up with its node is wanted again.</summary>
+    private static bool IsTakenBack(StoreSnapshot state, TaskRecord task) =>
+        task.DesiredState == TaskState.Shutdown && state.GetTask(task.Id) is { } now && Runs(state, now);
+
     /// <summary>Also a task that is not to run yet: a backup that was restored may not know that it had been told to.</summary>
     private static bool HasCome(StoreSnapshot state, TaskRecord task) =>
         task.Status.State == TaskState.Running && state.GetNode(task.NodeId) is { Status.State: not NodeState.Down };
@@ -99,7 +103,7 @@ internal sealed class UpdateChecks(SimulationWorld world)
 
             // A successor is called off when the drain of its predecessor's node ends: the slot had come to run before.
             if (renewed is not null && state.GetTask(renewed.Id) is not { DesiredState: <= TaskState.Running }
-                && slot.Any(task => task.Template == service.Template && Runs(before, task))) continue;
+                && slot.Any(task => task.Template == service.Template && (Runs(before, task) || IsTakenBack(state, task)))) continue;
             if (renewed is not null) open += IsAwaited(before, state, service, renewed) ? 1 : 0;
             else if (slot.Any(task => Runs(before, task) && MayStay(state, service, task))) taken++;
         }

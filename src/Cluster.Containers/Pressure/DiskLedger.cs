@@ -10,12 +10,15 @@ internal sealed class DiskLedger(long reserve)
     /// <summary>A fast writer is stopped when the reserve is this many checks away.</summary>
     private const int ChecksAhead = 2;
 
-    /// <summary>The size of each layer when there was last enough room. A container that started since has none.</summary>
+    /// <summary>The size of each layer before the present loss of space. A container that started since has none.</summary>
     private Dictionary<TaskId, long>? _baseline;
 
     private long _freeAtBaseline;
     private long _freeAtMeasurement;
     private long? _lastFree;
+
+    /// <summary>What was free beyond the reserve at the last check.</summary>
+    public long Headroom => (_lastFree ?? long.MaxValue) - reserve;
 
     /// <summary>Takes one reading of the file system.</summary>
     /// <param name="free">What is available now.</param>
@@ -26,11 +29,10 @@ internal sealed class DiskLedger(long reserve)
         long loss = Math.Max(0, (_lastFree ?? free) - free);
         _lastFree = free;
         bool isLow = free - (ChecksAhead * loss) < reserve;
-        if (_baseline is null || free > _freeAtBaseline + Step(free) || IsNewBaselineDue(free, isLow))
+        bool hasMoved = free > _freeAtBaseline + Step(free) || (!isLow && _freeAtBaseline - free >= Step(free));
+        if (_baseline is null || hasMoved)
         {
-            _baseline = measure();
-            _freeAtBaseline = free;
-            _freeAtMeasurement = free;
+            (_baseline, _freeAtBaseline, _freeAtMeasurement) = (measure(), free, free);
             return null;
         }
 
@@ -42,14 +44,19 @@ internal sealed class DiskLedger(long reserve)
         }
 
         _freeAtMeasurement = free;
-        return FindCulprit(measure(), _freeAtBaseline - free);
+        Dictionary<TaskId, long> sizes = measure();
+        TaskId? culprit = FindCulprit(sizes, _freeAtBaseline - free);
+        if (culprit is null && _freeAtBaseline - free >= reserve / 2)
+        {
+            // Something else has taken that space, which must not excuse a layer that takes the rest.
+            (_baseline, _freeAtBaseline) = (sizes, free);
+        }
+
+        return culprit;
     }
 
     /// <summary>The more room there is, the less often layers are measured.</summary>
     private long Step(long free) => Math.Max(reserve, free / 2);
-
-    private bool IsNewBaselineDue(long free, bool isLow) =>
-        !isLow && free >= 4 * reserve && _freeAtBaseline - free >= Step(free);
 
     private TaskId? FindCulprit(Dictionary<TaskId, long> sizes, long loss)
     {

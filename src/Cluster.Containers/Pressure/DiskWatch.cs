@@ -12,12 +12,28 @@ internal sealed class DiskWatch(TimeProvider time)
     /// <summary>Measuring the layers with a limit takes at most this part of the time.</summary>
     private const int RestFactor = 20;
 
+    /// <summary>The page cache takes writes this fast, and their space is gone at once.</summary>
+    private const double FastestBytesPerSecond = 2048.0 * MiB;
+
+    private static readonly TimeSpan ShortestPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(1);
+
     private readonly Dictionary<TaskId, TreeUsage> _measured = [];
     private DiskLedger? _bytes;
     private DiskLedger? _inodes;
     private string? _directory;
     private long _limitsCheckedAt;
     private TimeSpan _limitsRest;
+
+    /// <summary>The time until the next check, in which no writer gets far into the reserve.</summary>
+    public TimeSpan Pause =>
+        TimeSpan.FromSeconds(
+            Math.Clamp(
+                (_bytes?.Headroom ?? long.MaxValue) / FastestBytesPerSecond,
+                ShortestPause.TotalSeconds,
+                LongestPause.TotalSeconds
+            )
+        );
 
     /// <summary>
     /// Frees the space of a layer that is about to be deleted, because containerd needs space to delete it. The container
@@ -56,7 +72,7 @@ internal sealed class DiskWatch(TimeProvider time)
 
     private Eviction? FindOverLimit(IReadOnlyList<Workload> running)
     {
-        if (_limitsCheckedAt != 0 && time.GetElapsedTime(_limitsCheckedAt) < _limitsRest)
+        if (_limitsCheckedAt != 0 && time.GetElapsedTime(_limitsCheckedAt) < _limitsRest + (LongestPause / 2))
         {
             return null;
         }

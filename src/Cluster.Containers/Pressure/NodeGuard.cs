@@ -52,7 +52,7 @@ public sealed partial class NodeGuard
 
     /// <summary>Measuring layers can take long, so it has a loop of its own.</summary>
     internal Task RunAsync(CancellationToken ct) =>
-        Task.WhenAll(RepeatAsync(CheckKernel, ct), RepeatAsync(CheckDisk, ct));
+        Task.WhenAll(RepeatAsync(CheckKernel, static () => Period, ct), RepeatAsync(CheckDisk, () => _disk.Pause, ct));
 
     /// <summary>Sets the limits of a container that has a cgroup. Call it again after they were changed.</summary>
     internal void Protect(Workload workload)
@@ -110,11 +110,11 @@ public sealed partial class NodeGuard
         return _processes.ExplainFailure(workload) is { } failure ? exit with { Eviction = Record(failure) } : exit;
     }
 
-    private async Task RepeatAsync(Func<Eviction?> check, CancellationToken ct)
+    private async Task RepeatAsync(Func<Eviction?> check, Func<TimeSpan> pause, CancellationToken ct)
     {
         while (true)
         {
-            await Task.Delay(Period, _time, ct);
+            await Task.Delay(pause(), _time, ct);
             try
             {
                 if (check() is { } eviction)

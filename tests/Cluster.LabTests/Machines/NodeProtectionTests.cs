@@ -44,8 +44,8 @@ public sealed class NodeProtectionTests(ITestOutputHelper output)
             "cache",
             "--reserve-memory",
             "420m",
+            "--entrypoint=sh",
             "lab/web:1",
-            "sh",
             "-c",
             Cache
         );
@@ -69,7 +69,7 @@ public sealed class NodeProtectionTests(ITestOutputHelper output)
 
     private async Task StartDatabaseAsync()
     {
-        (await _lab.RunAsync(["images", "postgres"], _ct)).OrThrow();
+        (await _lab.RunAsync(["images"], _ct)).OrThrow();
         const string Stack = """
             services:
               db:
@@ -100,8 +100,8 @@ public sealed class NodeProtectionTests(ITestOutputHelper output)
             name,
             "--restart-delay",
             "20s",
+            "--entrypoint=sh",
             "lab/web:1",
-            "sh",
             "-c",
             script
         );

@@ -44,6 +44,22 @@ public sealed class DiskLedgerTests
         Assert.Equal(Filler, Check());
     }
 
+    [Theory]
+    [InlineData(10)]
+    [InlineData(4900)]
+    public void Names_a_layer_that_takes_what_a_volume_has_left(long rateOfVolume)
+    {
+        Assert.Null(Check());
+        while (_others < 4900)
+        {
+            _others += rateOfVolume;
+            Assert.Null(Check());
+        }
+
+        _layers[Filler] = Free;
+        Assert.Equal(Filler, Check());
+    }
+
     [Fact]
     public void Spares_a_large_layer_while_a_volume_fills_the_disk()
     {

@@ -58,6 +58,7 @@ internal sealed class RunStep(
             build.Lease, ct);
         NetworkMode network = NetworkOf(instruction, build.Request);
         bool hasOwnNetwork = network == NetworkMode.Bridge && build.Request.NetworkName.Length > 0;
+        Labels labels = Labels.Empty.With(ContainerPlan.BuildLabel, build.Request.Names.FirstOrDefault() ?? "an image");
         StandaloneSpec spec = new()
         {
             Container = new ContainerSpec
@@ -68,7 +69,7 @@ internal sealed class RunStep(
                 HealthCheck = new HealthCheck { Test = ["NONE"] },
                 Mounts = made.Mounts.Concat(SharedMemoryOf(build.Request)).ToValueList(),
                 Hosts = build.Request.Hosts,
-                Labels = Labels.Empty.With(ContainerPlan.BuildLabel, build.Request.Names.FirstOrDefault() ?? "an image"),
+                Labels = RequestScope.IsFenced ? labels.With(ContainerPlan.FencedLabel, "true") : labels,
                 OomScoreAdj = ContainerSpec.ExpendableOomScore,
             },
             Resources = new ResourceRequirements { Cgroup = new CgroupLimits { CpuShares = CpuShares } },

@@ -46,6 +46,7 @@ public sealed class ControlLoops
             new(new FeatureLevelLoop(), 0.1),
             new(new Encryption.EncryptionLoop(), 0.15),
             new(new NodeNameLoop(), 0.2),
+            new(new Teams.PersonalTeamLoop(), 0.21),
             new(new BackupJobLoop(), 0.22),
             new(new OneOffs.OneOffLoop(), 0.23),
             new(new DependencyGateLoop(), 0.24),

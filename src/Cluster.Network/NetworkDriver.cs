@@ -34,6 +34,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
     private readonly Nameservers _nameservers;
     private readonly ServiceDiscovery _naming;
     private readonly ListenerWatch _listeners;
+    private readonly AppliedRules _fence = new();
     private readonly AppliedRules _tunnels = new();
     private readonly WireGuardKeys _keys;
     private readonly WireGuardTunnel _encryption;
@@ -171,6 +172,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         await _bridges.ApplyAsync(_local = NetworkTable.Empty, null, ct);
         _mesh.Remove();
         _bridge.Remove();
+        _fence.Forget();
         _firewalls.FollowDocker(_bridge.Rules, []);
         ApplyListeners();
         GuardTunnels();
@@ -210,6 +212,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         _mesh.Forget();
         _listeners.Forget();
         _tunnels.Forget();
+        _fence.Forget();
         _encryption.Forget();
         _traffic.Forget();
         GuardTunnels();
@@ -222,6 +225,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
     private async Task ApplyLockedAsync(CancellationToken ct)
     {
         if (!_table.Networks.IsEmpty) GuardTunnels(); // before there is one
+        if (HasFencedTasks) ApplyFence();
         await Steps.DoAllAsync(
             [
                 () => EncryptAsync(ct), ConnectProbesAsync, () => _overlays.ApplyAsync(_table, FindUnderlay(), ct), () => _naming.ApplyAsync(_table),
@@ -262,7 +266,8 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         CheckSubnets(overlay);
         if (isNew) CheckEncryption(request);
         RestoreForwarding();
-        (IPAddress address, IPAddress node) = _bridge.Plug(request.TaskId, request.Ports, isInternal, inside, taskNamespace);
+        if (request.IsFenced) ApplyFence();
+        (IPAddress address, IPAddress node) = _bridge.Plug(request, isInternal, inside, taskNamespace);
         if (overlay.Any(own => IsEncrypted(own.NetworkId))) await EncryptAsync(ct);
         foreach (AttachedAddress own in overlay)
             await PlaceOf(own.NetworkId).PlugAsync(request.TaskId, own, TaskDevice.NameInside(own.Address, inside.Links()), inside, taskNamespace);
@@ -355,6 +360,14 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
     private void GuardTunnels()
     {
         if (_isTold) _tunnels.Apply(_table.Networks.IsEmpty ? TunnelRules.Removal : TunnelRules.Render(_options.TunnelPort, _table));
+    }
+
+    private bool HasFencedTasks => _attached.Values.Any(static request => request.IsFenced);
+
+    /// <summary>Until the table of nodes arrives, the rules that an earlier process has left know them better.</summary>
+    private void ApplyFence()
+    {
+        if (_isTold || !_bridge.Rules.Contains(FenceRules.Name)) _fence.Apply(FenceRules.Render(_table));
     }
 
     /// <summary>Called only when the first port is published, because probing for IPVS may load its module.</summary>

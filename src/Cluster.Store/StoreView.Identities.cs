@@ -20,6 +20,13 @@ public abstract partial class StoreView
 
     public IEnumerable<RevokedName> RevokedNames => Rows(RevokedNameRows.Kind).All;
 
+    /// <summary>In the order of their names.</summary>
+    public IEnumerable<TeamRecord> Teams => Rows(TeamRows.Kind).All;
+
+    /// <summary>The teams that administrators have created.</summary>
+    public IEnumerable<TeamRecord> SharedTeams =>
+        Index(TeamRows.ByPersonal).All.TakeWhile(static team => !team.IsPersonal);
+
     /// <summary>Oldest first.</summary>
     public IEnumerable<AuditEntry> AuditEntries => Index(AuditRows.ByTime).All;
 
@@ -31,6 +38,11 @@ public abstract partial class StoreView
             .Range(new(new(name), new(expiringFrom, default)), new(new(name), new(ClusterTime.MaxValue, LastIdentity)));
 
     public RevokedName? GetRevokedName(string name) => Rows(RevokedNameRows.Kind).Get(new RevokedNameKey(name));
+
+    public TeamRecord? GetTeam(string name) => Rows(TeamRows.Kind).Get(new TeamKey(name));
+
+    public NameOwner? GetNameOwner(GrantKind kind, string name) =>
+        Rows(NameOwnerRows.Kind).Get(OwnedName.Of(kind, name));
 
     public AuditEntry? GetAuditEntry(AuditEntryId id) => Rows(AuditRows.Kind).Get(id);
 

@@ -33,4 +33,6 @@ public enum Table
     RemovedNodes,
     LoginTickets,
     SlotAddresses,
+    Teams,
+    NameOwners,
 }

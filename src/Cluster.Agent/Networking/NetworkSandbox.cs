@@ -12,6 +12,9 @@ public sealed record NetworkRequest(TaskId TaskId, NetworkMode Mode, ValueList<H
     /// <summary>Ports that are each bound to a single address of this node.</summary>
     public ValueList<LocalPort> BoundPorts { get; init; } = [];
 
+    /// <summary>Whether the task must not reach the nodes' own ports or link-local addresses.</summary>
+    public bool IsFenced { get; init; }
+
     /// <summary>All ports of this node that are forwarded to the task.</summary>
     public IEnumerable<LocalPort> Ports =>
         HostPorts.Select(static port => new LocalPort(port.Protocol, port.TargetPort, port.PublishedPort, default)).Concat(BoundPorts);

@@ -8,6 +8,9 @@ public sealed record ContainerPlan
     /// <summary>The label of a build step's container. Its value names what is being built.</summary>
     public const string BuildLabel = "cluster.build-of";
 
+    /// <summary>The label of a build step's container that runs for a fenced team.</summary>
+    public const string FencedLabel = "cluster.build-fenced";
+
     public required TaskId TaskId { get; init; }
 
     public required ServiceId ServiceId { get; init; }

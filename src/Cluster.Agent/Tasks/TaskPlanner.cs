@@ -44,7 +44,11 @@ internal static class TaskPlanner
     }
 
     public static NetworkRequest Network(TaskAssignment task) =>
-        new(task.TaskId, task.Template.Network, task.HostPorts, task.Addresses) { Nameservers = task.Template.Container.Dns.Servers };
+        new(task.TaskId, task.Template.Network, task.HostPorts, task.Addresses)
+        {
+            Nameservers = task.Template.Container.Dns.Servers,
+            IsFenced = task.IsFenced,
+        };
 
     /// <summary>Returns the defaults if the assignment is no longer known (null).</summary>
     public static StopOptions Stop(TaskAssignment? task)

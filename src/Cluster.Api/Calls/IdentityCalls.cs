@@ -85,6 +85,72 @@ public static class IdentityCalls
             )
         );
 
+    /// <summary>Reads all pages. A manager of an earlier release has no teams.</summary>
+    public static async Task<List<ListedTeam>> ListTeamsAsync(this ClusterConnection daemon, CancellationToken ct)
+    {
+        List<ListedTeam> teams = [];
+        ListTeamsRequest request = new();
+        try
+        {
+            do
+            {
+                ListTeamsResponse page = await daemon.CallAsync(() =>
+                    daemon.Identities.ListTeamsAsync(request, daemon.Soon(ct))
+                );
+                teams.AddRange(page.Teams);
+                request.AfterName = page.NextAfterName;
+            } while (request.AfterName.Length > 0);
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
+        {
+            return [];
+        }
+
+        return teams;
+    }
+
+    /// <summary>A manager of an earlier release would ignore the teams of a rule or link, and give it the whole cluster.</summary>
+    public static async Task RequireTeamsAsync(this ClusterConnection daemon, LoginRights rights, CancellationToken ct)
+    {
+        List<ListedTeam> known = rights.Teams.Count > 0 ? await daemon.ListTeamsAsync(ct) : [];
+        if (rights.Teams.Except(known.Select(static one => one.Team.Name)).FirstOrDefault() is { } unknown)
+        {
+            throw ClusterError.NotFound($"no such team: {unknown}; 'cluster auth team ls' lists them").ToRpcException();
+        }
+    }
+
+    public static Task<ChangeTeamResponse> CreateTeamAsync(
+        this ClusterConnection daemon,
+        ChangeTeamRequest request,
+        CancellationToken ct
+    ) =>
+        UnlessOlderAsync("teams cannot be created", () =>
+            daemon.ChangeAsync(
+                id => daemon.Identities.CreateTeamAsync(new(request) { RequestId = id }, daemon.Soon(ct)),
+                ct
+            )
+        );
+
+    public static Task<ChangeTeamResponse> UpdateTeamAsync(
+        this ClusterConnection daemon,
+        ChangeTeamRequest request,
+        CancellationToken ct
+    ) =>
+        UnlessOlderAsync("there are no teams", () =>
+            daemon.ChangeAsync(
+                id => daemon.Identities.UpdateTeamAsync(new(request) { RequestId = id }, daemon.Soon(ct)),
+                ct
+            )
+        );
+
+    public static Task RemoveTeamAsync(this ClusterConnection daemon, string name, CancellationToken ct) =>
+        UnlessOlderAsync("there are no teams", () =>
+            daemon.ChangeAsync(
+                id => daemon.Identities.RemoveTeamAsync(new() { RequestId = id, Name = name }, daemon.Soon(ct)),
+                ct
+            )
+        );
+
     /// <summary>Reads all pages, oldest first.</summary>
     public static Task<List<AuditEntry>> ListAuditAsync(
         this ClusterConnection daemon,

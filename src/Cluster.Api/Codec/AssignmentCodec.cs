@@ -107,6 +107,7 @@ public static class AssignmentCodec
             RestartsIfUnhealthy = model.RestartsIfUnhealthy,
             Restart = model.Restart?.ToProto(),
             UsedAttempts = model.UsedAttempts,
+            Fenced = model.IsFenced,
         };
         if (!model.ServiceLabels.Items.IsEmpty) proto.ServiceLabels.Add(model.ServiceLabels.Items);
         foreach (HostPort port in model.HostPorts) proto.HostPorts.Add(port.ToProto());
@@ -138,6 +139,7 @@ public static class AssignmentCodec
             RestartsIfUnhealthy = proto.RestartsIfUnhealthy,
             Restart = proto.Restart?.ToModel(),
             UsedAttempts = proto.UsedAttempts,
+            IsFenced = proto.Fenced,
             CsiMounts = FieldReader.List(proto.CsiMounts, "csi_mounts", CsiCodec.ToModel),
         };
     }

@@ -11,6 +11,7 @@ internal static class EndpointCodec
         Encryption = model.Encryption.ToProto(),
         Down = model.IsDown,
         AnswersProbes = model.AnswersProbes,
+        HasFences = model.HasFences,
     };
 
     public static NodeEndpoint ToModel(this V1.NodeEndpoint proto, NodeId id) => new(id, FieldReader.OptionalAddress(proto.Address, "address"))
@@ -20,6 +21,7 @@ internal static class EndpointCodec
         Encryption = proto.Encryption.ToModel("encryption"),
         IsDown = proto.Down,
         AnswersProbes = proto.AnswersProbes,
+        HasFences = proto.HasFences,
     };
 
     public static V1.NetworkAssignment ToProto(this NetworkAssignment model) => new()
@@ -47,6 +49,7 @@ internal static class EndpointCodec
     {
         Name = model.Name,
         Networks = { model.Networks.Select(NetworkCodec.ToProto) },
+        PrivateNameOn = { model.PrivateNameOn.Select(static id => id.ToString()) },
         Addresses = { model.Addresses.Select(NetworkCodec.ToProto) },
         PublishedPorts =
             { model.PublishedPorts.Where(static port => !port.IsLoopbackOnly).Select(PolicyCodec.ToProto) },
@@ -58,6 +61,7 @@ internal static class EndpointCodec
         Id = id,
         Name = proto.Name,
         Networks = FieldReader.List(proto.Networks, "networks", NetworkCodec.ToModel),
+        PrivateNameOn = FieldReader.List(proto.PrivateNameOn, "private_name_on", static id => FieldReader.RequiredId<NetworkId>(id, "")),
         Addresses = FieldReader.List(proto.Addresses, "addresses", NetworkCodec.ToModel),
         PublishedPorts =
         [

@@ -61,6 +61,7 @@ public static class GitCodec
             SyncedAtTicks = model.SyncedAt.Ticks,
             Drift = { model.Drift },
             Follower = model.Follower,
+            Teams = { model.Teams },
         };
 
     public static GitSync ToModel(this V1.GitSync proto) =>
@@ -78,6 +79,7 @@ public static class GitCodec
             SyncedAt = FieldReader.Time(proto.SyncedAtTicks, "synced_at_ticks"),
             Drift = FieldReader.Texts(proto.Drift),
             Follower = proto.Follower,
+            Teams = FieldReader.Texts(proto.Teams),
         };
 
     private static V1.GitAttempt Encode(GitAttempt model) =>

@@ -43,10 +43,14 @@ public static class LoginCodec
             Role = IdentityCodec.Encode(model.Role),
             Stacks = { model.Stacks },
             Grants = { model.Grants },
+            Teams = { model.Teams },
         };
 
     public static LoginRights ToModel(this V1.LoginRights proto) =>
-        new(IdentityCodec.Decode(proto.Role), FieldReader.Texts(proto.Stacks), FieldReader.Texts(proto.Grants));
+        new(IdentityCodec.Decode(proto.Role), FieldReader.Texts(proto.Stacks), FieldReader.Texts(proto.Grants))
+        {
+            Teams = FieldReader.Texts(proto.Teams),
+        };
 
     public static V1.LoginLink ToProto(this LoginLink model, ClusterTime expiresAt) =>
         new()

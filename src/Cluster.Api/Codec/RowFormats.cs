@@ -198,6 +198,21 @@ internal static class RowFormats
             WriteKey = ClaimCodec.KeyToProto,
             ReadKey = ClaimCodec.KeyToModel,
         },
+        new RowFormat<TeamKey, TeamRecord, V1.Team>(Case.Team, "team", static proto => new() { Team = proto }, static row => row.Team)
+        {
+            WriteRow = TeamCodec.ToProto,
+            ReadRow = TeamCodec.ToModel,
+            WriteKey = static key => new() { Name = key.Name },
+            ReadKey = static proto => new(proto.Name),
+        },
+        new RowFormat<OwnedName, NameOwner, Storage.NameOwner>(
+            Case.NameOwner, "name_owner", static proto => new() { NameOwner = proto }, static row => row.NameOwner)
+        {
+            WriteRow = static row => new() { Name = row.Key.Text, Stack = row.Stack },
+            ReadRow = static proto => new(new(proto.Name), proto.Stack),
+            WriteKey = static key => new() { Name = key.Text },
+            ReadKey = static proto => new(proto.Name),
+        },
     ];
 
     private static readonly Dictionary<Type, RowFormat> ByRow = All.ToDictionary(static format => format.RowType);

@@ -10,10 +10,10 @@ public sealed record GitSyncOptions(string WorkDirectory, string KeyDirectory, s
     /// <summary>The hidden flag of <c>stack deploy</c> that deploys the checkout in the working directory.</summary>
     public const string AttemptFlag = "--git-attempt";
 
-    /// <summary>The variable that tells that command the <see cref="Model.Git.GitSync.Follower"/>, if there is one.</summary>
+    /// <summary>The variable that names the stack to that command, if its source is scoped.</summary>
     public const string FollowerVariable = "CLUSTER_GIT_FOLLOWER";
 
-    /// <summary>The header with which that command limits each of its calls to the follower's scope.</summary>
+    /// <summary>The header with which that command limits each of its calls to the rights of that source.</summary>
     public const string FollowerHeader = "cluster-git-follower";
 
     /// <summary>That command's exit code for a fault that may be transient: EX_TEMPFAIL of sysexits.h.</summary>

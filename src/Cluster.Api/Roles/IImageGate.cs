@@ -15,6 +15,9 @@ public interface IImageGate
     /// <summary>Whether the caller may reach the node itself.</summary>
     bool AllowsHost { get; }
 
+    /// <summary>Whether the caller's build steps are kept from the nodes' own ports and from link-local addresses.</summary>
+    bool IsFenced { get; }
+
     /// <summary>Returns why the caller may not read an image, or null.</summary>
     /// <param name="logins">The caller's own registry logins.</param>
     Task<ClusterError?> CheckUseAsync(string reference, IReadOnlyList<Registry> logins, CancellationToken ct);

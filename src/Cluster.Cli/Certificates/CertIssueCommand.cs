@@ -14,13 +14,14 @@ internal sealed class CertIssueCommand : CliCommand
 {
     public const string GrantForms =
         "secret:NAME, config:NAME, volume:NAME, network:NAME, image:NAME, build:NAME, registry:HOST, "
-            + "hostname:NAME, port:PORT[-PORT], bind:PATH or host";
+            + "hostname:NAME, port:PORT[-PORT], priority:NUMBER, node-access, bind:PATH or host";
 
     /// <summary>The password's length in base 36: short enough to type, and too long to guess.</summary>
     private const int PasswordDigits = 16;
 
     private readonly Option<string> _role;
     private readonly Option<string> _expiry;
+    private readonly Option<string[]> _teams;
     private readonly Option<string[]> _stacks;
     private readonly Option<string[]> _grants;
     private readonly Option<string> _output;
@@ -34,6 +35,7 @@ internal sealed class CertIssueCommand : CliCommand
         _role = Text("--role",
             "reader (read-only), operator (changes workloads; the default) or administrator (grants access, sees keys, takes backups)");
         _expiry = Text("--expiry", "Validity period, such as 30d, at most that of your own certificate (default: same as node certificates)");
+        _teams = Texts("--team", "Limit the identity to the rights of this team (see 'cluster auth team')");
         _stacks = Texts("--stack", "Limit the identity to the stacks that match this pattern, such as 'staging*' (default: the whole cluster)");
         _grants = Texts("--grant", $"With --stack, also allow something outside those stacks: {GrantForms}");
         _output = Text("--output", "Output file (default: NAME.cluster.pem, or NAME.p12 for a browser)", "-o");
@@ -55,20 +57,23 @@ internal sealed class CertIssueCommand : CliCommand
             Name = name,
             Role = ParseRole(flags.GetValue(_role)),
             LifetimeTicks = flags.GetValue(_expiry) is { } expiry ? GoDuration.Parse(expiry).OrFail().Ticks : 0,
+            Teams = { flags.GetValue(_teams) ?? [] },
             Stacks = { flags.GetValue(_stacks) ?? [] },
             Grants = { flags.GetValue(_grants) ?? [] },
         };
         if (request is { Stacks.Count: 0, Grants.Count: > 0 })
-            throw new CliException("--grant needs --stack: an identity without --stack may use the whole cluster");
+            throw new CliException(request.Teams.Count > 0
+                ? "--grant needs --stack: 'cluster auth team update --grant-add' changes the grants of a team"
+                : "--grant needs --stack: an identity without --stack may use the whole cluster");
         IssueUserCertificateResponse issued = await daemon.CallAsync(() => daemon.Control.IssueUserCertificateAsync(request, daemon.Soon(ct)));
         byte[][] roots = issued.NextRootCertificateDer.IsEmpty
             ? [issued.RootCertificateDer.ToByteArray()]
             : [issued.RootCertificateDer.ToByteArray(), issued.NextRootCertificateDer.ToByteArray()];
         IdentityBundle identity = IdentityBundle.Create(issued.Managers, issued.CertificateDer.Span, key, roots);
-        if (request.Stacks.Count > 0 && !identity.Person.IsScoped)
+        if (request.Stacks.Count + request.Teams.Count > 0 && !identity.Person.IsScoped)
         {
             // A manager of an earlier release ignores the scope. The key is dropped, so nobody can use the certificate.
-            throw Model.FeatureLevels.TooLow("identities cannot be limited to stacks").ToRpcException();
+            throw Model.FeatureLevels.TooLow($"identities cannot be limited to {(request.Teams.Count > 0 ? "teams" : "stacks")}").ToRpcException();
         }
 
         if (flags.GetValue(_browser)) await WriteForBrowserAsync(identity, path);

@@ -37,6 +37,7 @@ internal sealed class GitStatusCommand : CliCommand
         }
 
         await WriteSourceAsync(git.Source);
+        await WriteAsync("Rights", git.Rights);
         await WriteStateAsync(stack.Name, git, polledAt);
         await WriteDriftAsync(daemon, stack, git, ct);
     }
@@ -49,6 +50,7 @@ internal sealed class GitStatusCommand : CliCommand
             ["Branch"] = git.Source.Branch,
             ["Files"] = ToJson(git.Source.Files),
             ["HostKeys"] = ToJson(git.Source.HostKeys.Select(GitText.Fingerprint)),
+            ["Rights"] = git.Rights,
             ["State"] = git.State,
             ["Commit"] = git.Synced?.Commit ?? "",
             ["SyncedAt"] = HumanText.Rfc3339(git.SyncedAt),

@@ -9,6 +9,13 @@ internal static class AuthCommands
     public static Command[] Create(CliContext context) =>
         [
             new AuthInfoCommand(context),
+            new Command("team", "Manage teams: the stacks, grants and quotas that users share")
+            {
+                new TeamCreateCommand(context),
+                new TeamUpdateCommand(context),
+                new TeamListCommand(context),
+                new TeamRemoveCommand(context),
+            },
             new Command("provider", "Manage OpenID Connect providers, for people and for CI jobs")
             {
                 new ProviderAddCommand(context),

@@ -36,7 +36,7 @@ internal sealed class LinkCreateCommand : CliCommand
         CreateLoginLinkRequest request = new()
         {
             Name = flags.GetRequiredValue(_name),
-            Rights = _rights.Read(flags),
+            Rights = await _rights.ReadAsync(flags, daemon, ct),
             ValidityTicks = AuthCommands.TicksOf(flags, _expiry),
             SessionTicks = AuthCommands.TicksOf(flags, _session),
         };

@@ -10,6 +10,12 @@ internal sealed class RightsFlags
         Description = "reader, operator or administrator (required)",
     };
 
+    private readonly Option<string[]> _teams = new("--team")
+    {
+        Description = "Limit access to the rights of this team; can be repeated",
+        Arity = ArgumentArity.OneOrMore,
+    };
+
     private readonly Option<string[]> _stacks = new("--stack")
     {
         Description = "Limit access to the stacks that match this pattern, such as 'staging*'; can be repeated",
@@ -25,6 +31,7 @@ internal sealed class RightsFlags
     public RightsFlags(Command command)
     {
         command.Add(_role);
+        command.Add(_teams);
         command.Add(_stacks);
         command.Add(_grants);
     }
@@ -32,12 +39,25 @@ internal sealed class RightsFlags
     public static string RoleOf(LoginRights rights) => rights.Role.ToString().ToLowerInvariant();
 
     public static string ScopeOf(LoginRights rights) =>
-        string.Join(' ', rights.Stacks.Select(static stack => $"stack:{stack}").Concat(rights.Grants));
+        string.Join(
+            ' ',
+            rights
+                .Teams.Select(static team => $"team:{team}")
+                .Concat(rights.Stacks.Select(static stack => $"stack:{stack}"))
+                .Concat(rights.Grants)
+        );
 
     public static string Describe(LoginRights rights) =>
         ScopeOf(rights) is { Length: > 0 } scope ? $"{RoleOf(rights)}, {scope}" : RoleOf(rights);
 
-    public LoginRights Read(ParseResult flags) =>
+    public async Task<LoginRights> ReadAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
+    {
+        LoginRights rights = Read(flags);
+        await daemon.RequireTeamsAsync(rights, ct);
+        return rights;
+    }
+
+    private LoginRights Read(ParseResult flags) =>
         new()
         {
             Role = flags.GetValue(_role)?.ToLowerInvariant() switch
@@ -47,6 +67,7 @@ internal sealed class RightsFlags
                 "administrator" => UserRole.Administrator,
                 _ => throw new CliException("--role must be reader, operator or administrator"),
             },
+            Teams = { (flags.GetValue(_teams) ?? []).Distinct() },
             Stacks = { flags.GetValue(_stacks) ?? [] },
             Grants = { flags.GetValue(_grants) ?? [] },
         };

@@ -30,7 +30,7 @@ internal sealed class RuleAddCommand : CliCommand
             Name = flags.GetRequiredValue(_name),
             Provider = flags.GetValue(_provider) ?? throw new CliException("--provider is required"),
             Conditions = { (flags.GetValue(_claims) ?? []).Select(ParseClaim) },
-            Rights = _rights.Read(flags),
+            Rights = await _rights.ReadAsync(flags, daemon, ct),
         };
         if (flags.GetValue(_group) is { } group)
         {

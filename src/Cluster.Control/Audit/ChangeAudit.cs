@@ -33,9 +33,7 @@ public static class ChangeAudit
         Func<WorkingTransaction, Result<T>> command
     )
     {
-        bool isPerson =
-            actor.StartsWith("user:", StringComparison.Ordinal) || actor.StartsWith("local:", StringComparison.Ordinal);
-        if (!isPerson)
+        if (!IsPerson(actor))
         {
             return command;
         }
@@ -51,6 +49,9 @@ public static class ChangeAudit
             return result;
         };
     }
+
+    public static bool IsPerson(string actor) =>
+        actor.StartsWith("user:", StringComparison.Ordinal) || actor.StartsWith("local:", StringComparison.Ordinal);
 
     private static void Record(WorkingTransaction transaction, string? operation)
     {

@@ -66,10 +66,9 @@ public static class GitSourceCommands
         }
 
         GitSync git = stack.Git ?? new GitSync { Source = source };
-        GitSync next = git with
+        GitSync next = GitAuthors.SetBy(transaction, git, follower) with
         {
             Source = KeepHostKeys(git.Source, source),
-            Follower = follower,
             Request = git.Request + 1,
             RequestPrunes = false,
             PausedBecause = "",

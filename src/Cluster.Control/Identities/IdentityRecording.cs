@@ -1,5 +1,6 @@
 using System.Globalization;
 using Cluster.Control.Audit;
+using Cluster.Control.Teams;
 using Cluster.Model.Audit;
 using Cluster.Model.Identities;
 
@@ -43,7 +44,7 @@ public static class IdentityRecording
         }
 
         record = record with { IssuedBy = AuditCommands.NameOf(transaction, record.IssuedBy) };
-        transaction.Put(record);
+        transaction.Put(PersonalTeams.Enroll(transaction, record));
         AuditCommands.Append(transaction, EntryOf(transaction, record) with { Address = address });
         return true;
     }
@@ -56,7 +57,8 @@ public static class IdentityRecording
             return blocked;
         }
 
-        return IdentityRules.CheckIssuer(transaction, record.IssuedBy, record.IssuerId);
+        return IdentityRules.CheckIssuer(transaction, record.IssuedBy, record.IssuerId)
+            ?? TeamRights.CheckAssignment(transaction, record.Scope, record.Teams);
     }
 
     private static ClusterError? MakeRoom(WorkingTransaction transaction, IdentityRecord record)
@@ -71,20 +73,10 @@ public static class IdentityRecording
             );
         }
 
-        foreach (
-            IdentityRecord old in transaction.IdentitiesByKeptUntil.Take(MaxRemovals).Where(one => one.KeptUntil < now)
-        )
-        {
-            transaction.Delete(old);
-        }
-
+        RemoveOld(transaction, transaction.IdentitiesByKeptUntil.TakeWhile(one => one.KeptUntil < now), MaxRemovals);
         int limit = record.IsLogin ? MaxRecordsForLogins : MaxRecords;
         int excess = transaction.CountOf(Table.Identities) + 1 - limit;
-        foreach (IdentityRecord old in transaction.IdentitiesByExpiry.Take(excess).Where(one => one.ExpiresAt < now))
-        {
-            transaction.Delete(old);
-        }
-
+        RemoveOld(transaction, transaction.IdentitiesByExpiry.TakeWhile(one => one.ExpiresAt < now), excess);
         if (transaction.CountOf(Table.Identities) < limit)
         {
             return null;
@@ -96,6 +88,22 @@ public static class IdentityRecording
         );
     }
 
+    /// <summary>The author of a Git source stays, so that a revocation can still stop that source.</summary>
+    private static void RemoveOld(WorkingTransaction transaction, IEnumerable<IdentityRecord> expired, int most)
+    {
+        List<IdentityRecord> removed =
+        [
+            .. expired
+                .Where(one => one.Scope is null || Git.GitAuthors.StacksOf(transaction, one).Length == 0)
+                .Take(most),
+        ];
+        foreach (IdentityRecord old in removed)
+        {
+            transaction.Delete(old);
+            PersonalTeams.RemoveIfUnused(transaction, old);
+        }
+    }
+
     private static AuditEntry EntryOf(WorkingTransaction transaction, IdentityRecord record)
     {
         string holder = $"user:{record.Name}";
@@ -105,7 +113,7 @@ public static class IdentityRecording
             IdentityOrigin.Unrecorded => (AuditKind.Identity, holder, "identity.first-use"),
             _ => (AuditKind.Login, holder, "login"),
         };
-        string scope = record.Scope is null ? "" : $" of {record.Scope}";
+        string scope = record.Scope is null ? "" : $" of {IdentityText.Of(record.Scope, record.Teams)}";
         string source = record.IsLogin ? $", by {IdentityText.Of(record.Origin)} from {record.IssuedBy}" : "";
         string subject = record.Subject.Length > 0 ? $" as {record.Subject}" : "";
         string detail = string.Create(

@@ -78,7 +78,7 @@ public static class RevocationCommands
         }
 
         IdentityRecord record = found.Value;
-        if (record.Revocation is null)
+        if (record.Revocation is null || record.IsLoggedOut)
         {
             transaction.Put(record with { Revocation = RevocationOf(transaction) });
             AppendToAudit(transaction, RevokeRequest, $"user {record.Name}", $"id {record.Id}");

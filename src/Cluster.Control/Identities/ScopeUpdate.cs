@@ -1,11 +1,13 @@
 using Cluster.Control.Api;
 using Cluster.Control.Audit;
+using Cluster.Control.Git;
+using Cluster.Control.Teams;
 using Cluster.Model.Audit;
 using Cluster.Model.Identities;
 
 namespace Cluster.Control.Identities;
 
-/// <summary>A change of the stacks and grants of scoped identities, as the user wrote it.</summary>
+/// <summary>A change of the stacks and grants of a team or of one user, as the administrator wrote it.</summary>
 public sealed record ScopeUpdate
 {
     public static readonly RequestKind<bool> Request = new(
@@ -24,16 +26,72 @@ public sealed record ScopeUpdate
 
     /// <summary>Changes all valid certificates of the name.</summary>
     public Result<bool> ApplyToName(WorkingTransaction transaction, string name) =>
-        Apply(transaction, name, transaction.IdentitiesOf(name));
+        Apply(transaction, name, transaction.IdentitiesOf(name), isWholeName: true);
 
     /// <summary>Changes the certificate with this id or id prefix.</summary>
     public Result<bool> ApplyToOne(WorkingTransaction transaction, string id)
     {
         Result<IdentityRecord> found = IdentityLookup.Find(transaction, id);
-        return found.Error is { } error ? error : Apply(transaction, found.Value.Name, [found.Value]);
+        return found.Error is { } error
+            ? error
+            : Apply(transaction, found.Value.Name, [found.Value], isWholeName: false);
     }
 
-    private Result<bool> Apply(WorkingTransaction transaction, string name, IEnumerable<IdentityRecord> records)
+    /// <summary>Removing something that is not there is probably a typo, after which the right would stay.</summary>
+    internal ClusterError? CheckRemovals(string holder, IReadOnlyList<AccessScope> scopes)
+    {
+        if (RemovedStacks.FirstOrDefault(stack => !scopes.Any(one => one.Stacks.Contains(stack))) is { } absent)
+        {
+            return ClusterError.NotFound($"stack: {holder} has no pattern '{absent}'; the scope is {scopes[0]}");
+        }
+
+        foreach (string text in RemovedGrants)
+        {
+            Result<Grant> grant = Grant.Parse(text);
+            if (grant.Error is { } invalid)
+            {
+                return invalid;
+            }
+
+            if (!scopes.Any(one => one.Grants.Contains(grant.Value)))
+            {
+                return ClusterError.NotFound($"grant: {holder} has no grant '{text}'; the scope is {scopes[0]}");
+            }
+        }
+
+        return null;
+    }
+
+    internal Result<AccessScope> ApplyTo(AccessScope scope)
+    {
+        IEnumerable<Grant> removed = RemovedGrants
+            .Select(Grant.Parse)
+            .Where(static one => one.IsOk)
+            .Select(static one => one.Value);
+        return AccessScope.Parse(
+            scope.Stacks.Except(RemovedStacks).Concat(AddedStacks),
+            scope.Grants.Except(removed).Select(static grant => grant.ToString()).Concat(AddedGrants)
+        );
+    }
+
+    internal string Describe()
+    {
+        string[] parts =
+        [
+            .. AddedStacks.Select(static stack => $"added stack:{stack}"),
+            .. AddedGrants.Select(static grant => $"added {grant}"),
+            .. RemovedStacks.Select(static stack => $"removed stack:{stack}"),
+            .. RemovedGrants.Select(static grant => $"removed {grant}"),
+        ];
+        return string.Join(", ", parts);
+    }
+
+    private Result<bool> Apply(
+        WorkingTransaction transaction,
+        string name,
+        IEnumerable<IdentityRecord> records,
+        bool isWholeName
+    )
     {
         if (!IdentityRules.AreRecorded(transaction))
         {
@@ -55,27 +113,37 @@ public sealed record ScopeUpdate
             );
         }
 
-        Result<AccessScope> removed = ReadRemoved(name, valid);
-        if (removed.Error is { } absent)
+        // A right that is removed here could stay through the team.
+        if (
+            valid
+                .SelectMany(static one => one.Teams)
+                .FirstOrDefault(one => transaction.GetTeam(one) is { IsPersonal: false }) is
+            { } team
+        )
+        {
+            return ClusterError.FailedPrecondition(
+                $"user {name} has the rights of team {team}: change them with 'cluster auth team update {team}'"
+            );
+        }
+
+        List<AccessScope> scopes = [.. valid.Select(record => TeamRights.ScopeOf(transaction, record)!)];
+        if (CheckRemovals(name, scopes) is { } absent)
         {
             return absent;
         }
 
-        foreach (IdentityRecord record in valid)
+        foreach ((IdentityRecord record, AccessScope before) in valid.Zip(scopes))
         {
-            Result<AccessScope> scope = AccessScope.Parse(
-                record.Scope!.Stacks.Except(removed.Value.Stacks).Concat(AddedStacks),
-                record
-                    .Scope.Grants.Except(removed.Value.Grants)
-                    .Select(static grant => grant.ToString())
-                    .Concat(AddedGrants)
-            );
-            if (scope.Error is { } invalid)
+            Result<AccessScope> scope = ApplyTo(before);
+            if ((scope.Error ?? TeamRights.CheckAssignment(transaction, scope.Value, [])) is { } invalid)
             {
                 return invalid;
             }
 
-            transaction.Put(record with { Scope = scope.Value });
+            if (scope.Value != before)
+            {
+                Store(transaction, record, scope.Value, isWholeName);
+            }
         }
 
         if (!transaction.IsEmpty)
@@ -92,46 +160,32 @@ public sealed record ScopeUpdate
         return true;
     }
 
-    /// <summary>Removing something that is not there is probably a typo, after which the right would stay.</summary>
-    private Result<AccessScope> ReadRemoved(string name, List<IdentityRecord> records)
+    private static void Store(
+        WorkingTransaction transaction,
+        IdentityRecord record,
+        AccessScope scope,
+        bool isWholeName
+    )
     {
-        if (
-            RemovedStacks.FirstOrDefault(stack => !records.Exists(one => one.Scope!.Stacks.Contains(stack))) is
-            { } absent
-        )
+        if (PersonalTeams.Of(transaction, record) is not { } team)
         {
-            return ClusterError.NotFound($"stack: {name} has no pattern '{absent}'; the scope is {records[0].Scope}");
+            transaction.Put(record with { Scope = scope });
         }
-
-        List<Grant> grants = [];
-        foreach (string text in RemovedGrants)
+        else if (isWholeName)
         {
-            Result<Grant> grant = Grant.Parse(text);
-            if (grant.Error is { } invalid)
+            transaction.Put(team with { Scope = scope });
+        }
+        else
+        {
+            // The user's other certificates, and the Git sources that those have set, keep their rights.
+            IdentityRecord moved = PersonalTeams.Enroll(transaction, record with { Scope = scope, Teams = [] });
+            transaction.Put(moved);
+            foreach (StackRecord stack in GitAuthors.StacksOf(transaction, record))
             {
-                return invalid;
+                transaction.Put(stack with { Git = stack.Git! with { Teams = moved.Teams } });
             }
 
-            if (!records.Exists(one => one.Scope!.Grants.Contains(grant.Value)))
-            {
-                return ClusterError.NotFound($"grant: {name} has no grant '{text}'; the scope is {records[0].Scope}");
-            }
-
-            grants.Add(grant.Value);
+            PersonalTeams.RemoveIfUnused(transaction, record);
         }
-
-        return new AccessScope { Stacks = RemovedStacks, Grants = [.. grants] };
-    }
-
-    private string Describe()
-    {
-        string[] parts =
-        [
-            .. AddedStacks.Select(static stack => $"added stack:{stack}"),
-            .. AddedGrants.Select(static grant => $"added {grant}"),
-            .. RemovedStacks.Select(static stack => $"removed stack:{stack}"),
-            .. RemovedGrants.Select(static grant => $"removed {grant}"),
-        ];
-        return string.Join(", ", parts);
     }
 }

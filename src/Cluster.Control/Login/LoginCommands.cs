@@ -44,6 +44,7 @@ public static class LoginCommands
     {
         ClusterError? error = LoginSettingsCommands.CheckLevel(transaction)
             ?? LoginValidator.Validate(link, validity)
+            ?? LoginSettingsCommands.CheckTeams(transaction, link.Rights)
             ?? IdentityRules.CheckLogin(transaction, link.Name)
             ?? MakeRoom(transaction);
         if (error is not null)

@@ -61,7 +61,7 @@ public static class LoginSettingsCommands
             return NotFound("provider", rule.Provider);
         }
 
-        if (LoginValidator.Validate(rule, provider) is { } error)
+        if ((LoginValidator.Validate(rule, provider) ?? CheckTeams(transaction, rule.Rights)) is { } error)
         {
             return error;
         }
@@ -103,9 +103,12 @@ public static class LoginSettingsCommands
         return Remove(transaction, "rule", name, kept, session => session.Rules.Contains(name));
     }
 
+    internal static ClusterError? CheckTeams(StoreView view, LoginRights rights) =>
+        Teams.TeamRights.CheckAssignment(view, LoginValidator.ScopeOf(rights).Value, rights.Teams);
+
     internal static string Describe(LoginRights rights) =>
         LoginValidator.ScopeOf(rights).Value is { } scope
-            ? $"{IdentityText.Of(rights.Role)} of {scope}"
+            ? $"{IdentityText.Of(rights.Role)} of {IdentityText.Of(scope, rights.Teams)}"
             : IdentityText.Of(rights.Role);
 
     internal static void Audit(WorkingTransaction transaction, string action, string target, string detail)

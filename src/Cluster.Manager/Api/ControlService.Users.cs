@@ -44,12 +44,14 @@ internal sealed partial class ControlService
             DateTimeOffset end = timeProvider.GetUtcNow() + lifetime;
             if (request.LifetimeTicks == 0 && end > latest) end = latest;
             bool isScoped = request.Stacks.Count > 0 || request.Grants.Count > 0;
+            AccessScope? ofMember = request.Teams.Count > 0 ? AccessScope.Nothing : null;
             IdentityRequest identity = new()
             {
                 Signing = signing,
                 Name = request.Name,
                 Role = role,
-                Scope = isScoped ? AccessScope.Parse(request.Stacks, request.Grants).OrThrow() : null,
+                Scope = isScoped ? AccessScope.Parse(request.Stacks, request.Grants).OrThrow() : ofMember,
+                Teams = [.. request.Teams.Distinct(StringComparer.Ordinal)],
                 Origin = IdentityOrigin.CertIssue,
                 IssuedBy = caller.Actor,
                 IssuerId = caller.Identity,

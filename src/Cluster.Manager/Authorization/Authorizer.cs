@@ -126,15 +126,18 @@ internal sealed class Authorizer(ClusterTrust trust, NodeId self, Func<StoreSnap
     /// <summary>Returns the id of a user's certificate, or none for other peers.</summary>
     public IdentityId UserIdOf(RpcPeer peer) => peer.IsLocal ? default : ProofOf(peer).UserId;
 
+    public IEnumerable<string> TeamsOf(RpcPeer peer) => committed().GetIdentity(UserIdOf(peer))?.Teams ?? [];
+
     /// <summary>Adds a user's scope. For a forwarded call, this is where the leader's newer records count.</summary>
     private Caller WithRecord(Caller caller, string method)
     {
         if (caller.User is null) return caller;
         StoreSnapshot known = committed();
         UserIdentity user = new(default, caller.User, caller.Role) { IsScoped = caller.Scope is not null };
+        IdentityRecord? record = known.GetIdentity(caller.Identity);
         return IdentityRules.WhyRefused(known, user, caller.Identity) is { } reason
             ? NoLongerValid(caller, method, reason)
-            : caller with { Scope = known.GetIdentity(caller.Identity)?.Scope };
+            : caller with { Scope = record is null ? null : Control.Teams.TeamRights.ScopeOf(known, record), Teams = record?.Teams ?? [] };
     }
 
     /// <summary>A caller without a user has no scope, so the call must not go on as one, unless anyone may make it.</summary>

@@ -36,6 +36,9 @@ internal sealed record Caller
     /// <summary>What the user may reach, from the identity's record. Null means the whole cluster.</summary>
     public AccessScope? Scope { get; init; }
 
+    /// <summary>The teams from which the scope comes.</summary>
+    public Model.Specs.ValueList<string> Teams { get; init; } = [];
+
     /// <summary>The expiry of the user's certificate. Far in the past if a manager of an earlier release forwarded the call.</summary>
     public DateTimeOffset CertificateEnd { get; init; }
 

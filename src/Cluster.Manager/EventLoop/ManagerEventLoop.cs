@@ -199,6 +199,7 @@ internal sealed partial class ManagerEventLoop : IEventLoopHost, IDisposable
     {
         if (!request.IsNone && WhyNoRoom("no change is accepted until space is freed") is { } full) return full;
         command = CommandGuard.Around(command);
+        if (!request.IsNone || ChangeAudit.IsPerson(actor)) command = Control.Teams.TeamBoundaries.Around(command);
         TaskCompletionSource<(SubmitOutcome Outcome, Result<T> Value)> answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
         Func<WorkingTransaction, Result<T>> audited = ChangeAudit.Around(actor, kind?.Operation, command);
         void Submit() => Core.Submit(actor, request, kind, audited, (outcome, value) => answer.SetResult((outcome, value)));

@@ -21,7 +21,7 @@ internal sealed class GitCommitDeployer(GitSyncOptions options, TimeProvider tim
     /// <returns>Null if the commit was deployed, or if the branch has moved on, which the next poll takes up.</returns>
     public async Task<GitFailure?> DeployAsync(
         string stack,
-        string follower,
+        bool isScoped,
         string commit,
         GitRemote remote,
         GitSyncOutput output,
@@ -42,12 +42,12 @@ internal sealed class GitCommitDeployer(GitSyncOptions options, TimeProvider tim
             return new GitFailure(e.Message, e.MayBeTransient);
         }
 
-        return await RunCliAsync(stack, follower, remote.CheckoutDirectory, output, ct);
+        return await RunCliAsync(stack, isScoped, remote.CheckoutDirectory, output, ct);
     }
 
     private async Task<GitFailure?> RunCliAsync(
         string stack,
-        string follower,
+        bool isScoped,
         string checkout,
         GitSyncOutput output,
         CancellationToken ct
@@ -66,9 +66,9 @@ internal sealed class GitCommitDeployer(GitSyncOptions options, TimeProvider tim
         ];
         string? error = null;
         Dictionary<string, string> variables = RuntimeVariables();
-        if (follower.Length > 0)
+        if (isScoped)
         {
-            variables[GitSyncOptions.FollowerVariable] = follower;
+            variables[GitSyncOptions.FollowerVariable] = stack;
         }
 
         ChildProcess cli = new(command, variables, checkout, BuildTimeout);

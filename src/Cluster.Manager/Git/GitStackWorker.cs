@@ -190,7 +190,7 @@ internal sealed partial class GitStackWorker(
             GitSyncRunner.ResetDirectory(directory);
             failure = await new GitCommitDeployer(options, time).DeployAsync(
                 stack.Name,
-                stack.Git!.Follower,
+                stack.Git!.IsScoped,
                 attempt.Commit,
                 remote,
                 output,

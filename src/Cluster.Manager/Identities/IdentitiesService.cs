@@ -17,7 +17,7 @@ using UpdateTarget = Cluster.Api.V1.UpdateIdentitiesRequest.TargetOneofCase;
 namespace Cluster.Manager.Identities;
 
 /// <summary>The API that lists, changes and revokes identities.</summary>
-internal sealed class IdentitiesService(
+internal sealed partial class IdentitiesService(
     ManagerEventLoop control,
     Authorizer authorizer,
     IdentityWriter writer,
@@ -58,7 +58,7 @@ internal sealed class IdentitiesService(
             V1.ListedIdentity Describe(IdentityRecord record) =>
                 new()
                 {
-                    Identity = record.ToProto(),
+                    Identity = Show(view, record),
                     State = IdentityCodec.Encode(IdentityRules.StatusOf(view, record, now, roots)),
                     Revocation = IdentityRules.RevocationOf(view, record.Name, record)?.ToProto(),
                     IssuerRevoked = IdentityRules.IsIssuerRevoked(view, record),
@@ -77,7 +77,7 @@ internal sealed class IdentitiesService(
             return new V1.GetOwnIdentityResponse
             {
                 Actor = AuditCommands.NameOf(view, caller.Actor),
-                Identity = record?.ToProto(),
+                Identity = record is null ? null : Show(view, record),
             };
         });
 
@@ -118,15 +118,7 @@ internal sealed class IdentitiesService(
     ) =>
         Replies.Of(async () =>
         {
-            V1.IdentityScope added = request.Add ?? new();
-            V1.IdentityScope removed = request.Remove ?? new();
-            ScopeUpdate update = new()
-            {
-                AddedStacks = [.. added.Stacks],
-                AddedGrants = [.. added.Grants],
-                RemovedStacks = [.. removed.Stacks],
-                RemovedGrants = [.. removed.Grants],
-            };
+            ScopeUpdate update = UpdateOf(request.Add, request.Remove);
             Func<WorkingTransaction, Result<bool>> command = request.TargetCase switch
             {
                 UpdateTarget.Name => transaction => update.ApplyToName(transaction, request.Name),
@@ -141,6 +133,18 @@ internal sealed class IdentitiesService(
         V1.RecordIdentityRequest request,
         ServerCallContext context
     ) => writer.CommitAsync(request, context.CancellationToken);
+
+    private static ScopeUpdate UpdateOf(V1.IdentityScope? added, V1.IdentityScope? removed) =>
+        new()
+        {
+            AddedStacks = [.. added?.Stacks ?? []],
+            AddedGrants = [.. added?.Grants ?? []],
+            RemovedStacks = [.. removed?.Stacks ?? []],
+            RemovedGrants = [.. removed?.Grants ?? []],
+        };
+
+    private static V1.StoredIdentity Show(StoreView view, IdentityRecord record) =>
+        (record with { Scope = Control.Teams.TeamRights.ScopeOf(view, record) }).ToProto();
 
     private static IdentityRecord? UnrecordedOf(Caller caller)
     {
@@ -177,7 +181,7 @@ internal sealed class IdentitiesService(
                 .Count(record =>
                     IdentityRules.RevocationOf(after, record.Name, after.GetIdentity(record.Id) ?? record) is not null
                 ),
-            IssuedByRevoked = { issued.Take(MaxPointedOut).Select(static record => record.ToProto()) },
+            IssuedByRevoked = { issued.Take(MaxPointedOut).Select(record => Show(after, record)) },
         };
     }
 

@@ -11,6 +11,7 @@ using Cluster.Manager.EventLoop;
 using Cluster.Model.Certificates;
 using Cluster.Model.Identities;
 using Cluster.Model.Objects;
+using Cluster.Model.Specs;
 using Cluster.Model.Time;
 using Cluster.Store;
 using Google.Protobuf;
@@ -52,7 +53,11 @@ internal sealed class IdentityIssuer(ManagerEventLoop control, CertificateSigner
 
     private static ClusterError? Check(StoreSnapshot view, IdentityRequest request)
     {
-        if ((UserIdentity.CheckAnyName(request.Name) ?? request.Scope?.Validate()) is { } invalid)
+        AccessScope? own = request.Scope == AccessScope.Nothing && !request.Teams.IsEmpty ? null : request.Scope;
+        ClusterError? invalid = UserIdentity.CheckAnyName(request.Name)
+            ?? own?.Validate()
+            ?? Control.Teams.TeamRights.CheckAssignment(view, own, request.Teams);
+        if (invalid is not null)
         {
             return invalid;
         }
@@ -89,6 +94,7 @@ internal sealed class IdentityIssuer(ManagerEventLoop control, CertificateSigner
             Name = request.Name,
             Role = request.Role,
             Scope = request.Scope,
+            Teams = request.Teams,
             Origin = request.Origin,
             Subject = request.Subject,
             IssuedBy = request.IssuedBy,
@@ -137,8 +143,10 @@ internal sealed record IdentityRequest
 
     public required UserRole Role { get; init; }
 
-    /// <summary>Null for the whole cluster.</summary>
+    /// <summary>What it gets apart from the rights of its teams. Null for the whole cluster.</summary>
     public AccessScope? Scope { get; init; }
+
+    public ValueList<string> Teams { get; init; } = [];
 
     public required IdentityOrigin Origin { get; init; }
 

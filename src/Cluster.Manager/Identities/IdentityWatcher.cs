@@ -26,6 +26,7 @@ internal sealed class IdentityWatcher(TimeProvider timeProvider)
         new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite }
     );
     private HashSet<IdentityId> _narrowed = [];
+    private HashSet<string> _narrowedTeams = [];
 
     public void Committed(IReadOnlyList<Change> changes)
     {
@@ -34,6 +35,18 @@ internal sealed class IdentityWatcher(TimeProvider timeProvider)
             if (change is { Before: IdentityRecord before, After: IdentityRecord after })
             {
                 Compare(before, after);
+            }
+            else if (
+                change is { Before: TeamRecord wider, After: TeamRecord team }
+                && !team.Scope.Contains(wider.Scope)
+            )
+            {
+                lock (_lock)
+                {
+                    _narrowedTeams.Add(team.Name);
+                }
+
+                _changed.Writer.TryWrite(true);
             }
             else if (change.After is RevokedName)
             {
@@ -48,6 +61,11 @@ internal sealed class IdentityWatcher(TimeProvider timeProvider)
         lock (_lock)
         {
             _narrowed.UnionWith(state.Identities.Where(WasUpdated).Select(static record => record.Id));
+            _narrowedTeams.UnionWith(
+                state
+                    .Teams.Where(static team => team.Meta.Version != team.Meta.CreatedVersion)
+                    .Select(static team => team.Name)
+            );
         }
 
         _changed.Writer.TryWrite(true);
@@ -60,9 +78,13 @@ internal sealed class IdentityWatcher(TimeProvider timeProvider)
     {
         await foreach (bool _ in _changed.Reader.ReadAllAsync(ct))
         {
-            if (TakeNarrowed() is { Count: > 0 } narrowed)
+            (HashSet<IdentityId> users, HashSet<string> teams) = TakeNarrowed();
+            if (users.Count + teams.Count > 0)
             {
-                server.EndStreams(peer => narrowed.Contains(authorizer.UserIdOf(peer)), ScopeChanged);
+                server.EndStreams(
+                    peer => users.Contains(authorizer.UserIdOf(peer)) || teams.Overlaps(authorizer.TeamsOf(peer)),
+                    ScopeChanged
+                );
             }
 
             await Task.Delay(AnswerTime, timeProvider, ct);
@@ -72,7 +94,11 @@ internal sealed class IdentityWatcher(TimeProvider timeProvider)
 
     private void Compare(IdentityRecord before, IdentityRecord after)
     {
-        if (before.Scope is { } earlier && after.Scope?.Contains(earlier) != true)
+        // An identity that gets its first team has moved its own scope there.
+        bool mayHaveLess = after.Teams.IsEmpty
+            ? before.Scope is { } earlier && after.Scope?.Contains(earlier) != true
+            : !before.Teams.IsEmpty && before.Teams != after.Teams;
+        if (mayHaveLess)
         {
             lock (_lock)
             {
@@ -87,12 +113,12 @@ internal sealed class IdentityWatcher(TimeProvider timeProvider)
         _changed.Writer.TryWrite(true);
     }
 
-    private HashSet<IdentityId> TakeNarrowed()
+    private (HashSet<IdentityId> Users, HashSet<string> Teams) TakeNarrowed()
     {
         lock (_lock)
         {
-            HashSet<IdentityId> taken = _narrowed;
-            _narrowed = [];
+            (HashSet<IdentityId>, HashSet<string>) taken = (_narrowed, _narrowedTeams);
+            (_narrowed, _narrowedTeams) = ([], []);
             return taken;
         }
     }

@@ -144,6 +144,7 @@ internal static class FieldTable
             // Stacks
             ["DeployStackRequest"] = new("request_id spec prune dry_run commit git_attempt snapshot take_snapshot"),
             ["GetStackRequest"] = new("stack"),
+            ["ListTeamsRequest"] = new("after_name"),
             ["ListStacksRequest"] = new("after_stack_id limit"),
             ["RollbackStackRequest"] = new("request_id stack_id revision"),
             ["RollbackStackDataRequest"] = new("request_id stack_id step revision current_revision owner"),

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Cluster.Api.Roles;
-using Cluster.Control.Identities;
+using Cluster.Control.Git;
 using Cluster.Manager.Authorization;
 using Cluster.Model.Git;
 using Cluster.Model.Identities;
@@ -12,46 +12,40 @@ using Grpc.Core;
 namespace Cluster.Manager.Scopes;
 
 /// <summary>
-/// A sync runs as root on the leader. If a scoped identity has made the stack follow Git, the sync names that identity in
-/// each call, and gets no more than its rights.
+/// A sync runs as root on the leader. If its source is scoped, the sync names its stack in each call, and gets no more
+/// than the rights that <see cref="GitAuthors"/> gives that source.
 /// </summary>
 internal static class GitFollowers
 {
-    /// <summary>Whether the call comes from the sync of a stack that has a follower.</summary>
-    public static bool IsSync(ServerCallContext context) => FollowerOf(context) is not null;
+    /// <summary>Whether the call comes from the sync of a scoped source.</summary>
+    public static bool IsSync(ServerCallContext context) => StackOf(context) is not null;
 
-    public static string? FollowerOf(ServerCallContext context) =>
+    public static string? StackOf(ServerCallContext context) =>
         context.RequestHeaders.GetValue(GitSyncOptions.FollowerHeader);
 
-    /// <summary>Returns the follower as a caller, or why its rights have ended.</summary>
-    /// <param name="follower">See <see cref="GitSync.Follower"/>.</param>
-    public static Result<Caller> CallerOf(StoreView store, string follower, TimeProvider time)
+    /// <summary>Returns the sync of a stack as a caller, or why its rights have ended.</summary>
+    public static Result<Caller> CallerOf(StoreView store, string stack, TimeProvider time)
     {
-        const string Advice = "run 'cluster stack deploy --git' again, with a valid identity";
-        if (
-            !IdentityId.TryParse(follower, out IdentityId id) || store.GetIdentity(id) is not { Scope: not null } record
-        )
+        if (store.FindStackByName(stack)?.Git is not { IsScoped: true } git)
         {
-            return Denial.Of($"the identity that made the stack follow Git no longer exists: {Advice}");
+            return Denial.Of($"stack {stack} no longer follows this Git source");
         }
 
-        ClusterTime now = ClusterTime.FromUtc(time.GetUtcNow());
-        string? ending = IdentityRules.StatusOf(store, record, now, IdentityRules.TrustedRootDigests(store)) switch
+        Result<AccessScope> scope = GitAuthors.ScopeOf(store, git, ClusterTime.FromUtc(time.GetUtcNow()));
+        if (scope.Error is { } ended)
         {
-            IdentityStatus.Valid => null,
-            IdentityStatus.Expired => "has expired",
-            IdentityStatus.Revoked => "was revoked",
-            _ => "was issued by a former root",
+            return ended;
+        }
+
+        IdentityRecord? author = GitAuthors.Of(store, git);
+        return new Caller
+        {
+            User = author?.Name ?? GitSync.Actor,
+            Role = Model.Certificates.UserRole.Operator,
+            Identity = author?.Id ?? default,
+            Scope = scope.Value,
+            Teams = git.Teams,
         };
-        return ending is null
-            ? new Caller
-            {
-                User = record.Name,
-                Role = record.Role,
-                Identity = id,
-                Scope = record.Scope,
-            }
-            : Denial.Of($"the identity of user {record.Name}, who made the stack follow Git, {ending}: {Advice}");
     }
 
     /// <summary>Returns why the leader must not poll for a stack any more, or null.</summary>
@@ -63,12 +57,12 @@ internal static class GitFollowers
         CancellationToken ct
     )
     {
-        if (git.Follower.Length == 0)
+        if (!git.IsScoped)
         {
             return null;
         }
 
-        Result<Caller> follower = CallerOf(store, git.Follower, time);
+        Result<Caller> follower = CallerOf(store, stack, time);
         if (follower.Error is { } ended)
         {
             return ended;
@@ -78,7 +72,7 @@ internal static class GitFollowers
         ScopedView view = new(store, follower.Value.Scope!);
         ClusterError? error = CheckSource(view, stack, git.Source)
             ?? await CheckServerAsync(view.Scope, git.Source.Url, ct);
-        return error.In($"user {follower.Value.User}, who made the stack follow Git, is limited to some stacks");
+        return error.In($"the source has the rights of {git.Rights}, which is limited to some stacks");
     }
 
     /// <summary>The leader sends the secret to whichever server the source names.</summary>

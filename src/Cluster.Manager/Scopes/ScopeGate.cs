@@ -1,5 +1,6 @@
 using Cluster.Api.Errors;
 using Cluster.Api.Roles;
+using Cluster.Control.Teams;
 using Cluster.Manager.Audit;
 using Cluster.Manager.Authorization;
 using Cluster.Manager.EventLoop;
@@ -52,7 +53,10 @@ internal sealed class ScopeGate(
             scope,
             reason => audit.Record(caller, AuditKind.Denied, action, TargetOf(reason), reason),
             context.CancellationToken
-        );
+        )
+        {
+            IsFenced = TeamRights.AreFenced(control.Committed.Current, caller.Teams),
+        };
         if (rule.DeniedBecause is { } because)
         {
             throw call.Denied(Denial.Of($"{action} is denied, because {because}")).ToRpcException();
@@ -79,11 +83,11 @@ internal sealed class ScopeGate(
             throw new RpcException(new Status(StatusCode.Unavailable, "the call was not forwarded by a manager"));
         }
 
-        if (caller.LocalNode is null || GitFollowers.FollowerOf(context) is not { } follower)
+        if (caller.LocalNode is null || GitFollowers.StackOf(context) is not { } stack)
         {
             return caller;
         }
 
-        return GitFollowers.CallerOf(control.Committed.Current, follower, manager.TimeProvider).OrThrow();
+        return GitFollowers.CallerOf(control.Committed.Current, stack, manager.TimeProvider).OrThrow();
     }
 }

@@ -59,6 +59,8 @@ internal sealed class ScopedCall(
 
     public bool AllowsHost => View.AllowsHost;
 
+    public bool IsFenced { get; init; }
+
     public async Task<object> AnswerAsync(object request, Func<Task<object>> handle)
     {
         object response = null!;

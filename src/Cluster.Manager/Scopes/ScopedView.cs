@@ -42,14 +42,7 @@ internal sealed class ScopedView(StoreView store, AccessScope scope)
 
     public static GrantKind GrantOf(SecretKind kind) => kind == SecretKind.Secret ? GrantKind.Secret : GrantKind.Config;
 
-    /// <summary>A one-off task has no labels, and belongs to the stack of its service.</summary>
-    public string? StackOf(ServiceSpec spec)
-    {
-        Labels? labels = spec.Container.OneOff is { } origin
-            ? store.GetService(origin.ServiceId)?.Spec.Labels
-            : spec.Labels;
-        return labels?.Get(StackRecord.Label);
-    }
+    public string? StackOf(ServiceSpec spec) => Control.Teams.TeamRights.StackOf(store, spec);
 
     public bool Covers(string? stack) => stack is { Length: > 0 } && scope.Reaches(store, stack);
 
@@ -90,7 +83,7 @@ internal sealed class ScopedView(StoreView store, AccessScope scope)
 
     /// <summary>A local volume is only a name to the managers. <see cref="VolumeLabelCheck"/> asks its nodes too.</summary>
     public bool SeesVolume(string name) =>
-        scope.Allows(GrantKind.Volume, name) || Prefixes.OwnerOf(name, stack => IsMountedBy(stack, name)) is not null;
+        scope.Allows(GrantKind.Volume, name) || Prefixes.OwnsVolume(name, stack => IsMountedBy(stack, name));
 
     /// <summary>Returns the text without the names of objects that the scope does not see.</summary>
     /// <param name="isOwnText">Names that the caller has sent must stay, or their absence would show that they exist.</param>

@@ -38,6 +38,7 @@ internal static class ServiceRights
                 .FirstError(upstream => CheckUpstream(view, spec, upstream))
             ?? spec.Routes.FirstError(route => CheckRoute(view, route, served))
             ?? CheckTraefik(view, spec)
+            ?? CheckPriority(view, spec.Placement.Priority)
             ?? NamedServices(spec).FirstError(name => CheckNeighbour(view, name));
         return error.In($"service {spec.Name}");
     }
@@ -156,6 +157,14 @@ internal static class ServiceRights
         return port == 0 || view.Scope.Allows(GrantKind.Port, text)
             ? null
             : Denial.Needing(GrantKind.Port, text, $"port {text} of the nodes is shared by all stacks");
+    }
+
+    private static ClusterError? CheckPriority(ScopedView view, int priority)
+    {
+        string text = priority.ToString(System.Globalization.CultureInfo.InvariantCulture);
+        return priority <= 0 || view.Scope.Allows(GrantKind.Priority, text)
+            ? null
+            : Denial.Needing(GrantKind.Priority, text, $"priority {text} can stop the tasks of other stacks");
     }
 
     private static ClusterError? CheckRoute(ScopedView view, RouteSpec route, ValueList<RouteSpec> served)

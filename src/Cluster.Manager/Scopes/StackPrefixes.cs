@@ -1,4 +1,5 @@
 using System.IO.Enumeration;
+using Cluster.Control.Teams;
 using Cluster.Model.Identities;
 using Cluster.Model.Validation;
 using Cluster.Store;
@@ -7,13 +8,13 @@ namespace Cluster.Manager.Scopes;
 
 /// <summary>
 /// Tells which stack a name such as <c>shop_db</c> belongs to. Stack names may contain the separator, so
-/// <c>shop_test_db</c> fits both <c>shop</c> and <c>shop_test</c>: the longer one has the name, unless the shorter one
-/// uses it already.
+/// <c>shop_test_db</c> fits both <c>shop</c> and <c>shop_test</c>: the longer one has the name, unless
+/// <see cref="NameOwners"/> has recorded it for the shorter one. Neither has a name that the shorter one uses without a record.
 /// </summary>
 internal sealed class StackPrefixes(StoreView store, AccessScope scope)
 {
     private const string Separator = "_";
-    private const string ImageSeparators = "-_/";
+    private static readonly string ImageSeparators = NameOwners.SeparatorsOf(GrantKind.Image);
 
     /// <summary>Case is ignored, because DNS and image names ignore it too.</summary>
     private readonly Lazy<HashSet<string>> _foreign = new(() =>
@@ -24,13 +25,19 @@ internal sealed class StackPrefixes(StoreView store, AccessScope scope)
     );
 
     /// <summary>Returns the stack of the scope that an object's name belongs to, or null.</summary>
-    /// <param name="isUsedBy">Whether another stack already uses the name. Null: only the names of the stacks count.</param>
-    public string? OwnerOf(string name, Func<string, bool>? isUsedBy = null) =>
-        Choose(PrefixesOf(name, Separator), scope.Covers, isUsedBy);
+    public string? OwnerOf(string name) => Choose(PrefixesOf(name, Separator), scope.Covers, isUsedBy: null);
+
+    /// <param name="isUsedBy">Whether another stack already uses the name.</param>
+    public bool OwnsVolume(string name, Func<string, bool> isUsedBy) =>
+        store.GetNameOwner(GrantKind.Volume, name) is { } owner
+            ? scope.Reaches(store, owner.Stack)
+            : Choose(PrefixesOf(name, Separator), scope.Covers, isUsedBy) is not null;
 
     /// <summary>Whether a repository such as <c>shop-web</c> or <c>shop/web</c> belongs to a stack of the scope.</summary>
     public bool OwnsRepository(string repository, Func<string, bool> isUsedBy) =>
-        Choose(PrefixesOf(repository, ImageSeparators), CoversInAnyCase, isUsedBy) is not null;
+        store.GetNameOwner(GrantKind.Image, repository) is { } owner
+            ? scope.Reaches(store, owner.Stack)
+            : Choose(PrefixesOf(repository, ImageSeparators), CoversInAnyCase, isUsedBy) is not null;
 
     public bool IsForeignName(string name) => PrefixesOf(name, Separator).Any(_foreign.Value.Contains);
 

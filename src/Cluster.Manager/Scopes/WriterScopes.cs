@@ -5,7 +5,7 @@ using Cluster.Store;
 
 namespace Cluster.Manager.Scopes;
 
-/// <summary>Lists the scopes of the identities and login rules that can change stacks.</summary>
+/// <summary>Lists the scopes of the teams, identities and login rules that can change stacks.</summary>
 internal static class WriterScopes
 {
     /// <summary>Includes revoked identities, because what they wrote is still there.</summary>
@@ -21,7 +21,13 @@ internal static class WriterScopes
             .Select(static rule => LoginValidator.ScopeOf(rule.Rights).Value);
         return identities
             .Where(static identity => identity.Role != UserRole.Reader)
-            .Select(static identity => identity.Scope)
+            .Select(identity => Control.Teams.TeamRights.ScopeOf(view, identity))
+            .Concat(view.SharedTeams.Select(static team => team.Scope))
+            .Concat(
+                view.Stacks.Select(stack =>
+                    stack.Git is { Teams.IsEmpty: false } git ? Control.Teams.TeamRights.ScopeOf(view, git.Teams) : null
+                )
+            )
             .Concat(ofRules)
             .OfType<AccessScope>();
     }

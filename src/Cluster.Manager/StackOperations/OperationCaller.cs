@@ -26,7 +26,7 @@ internal sealed record OperationCaller(string Actor, ScopedCall? Scope = null)
     /// <exception cref="RpcException">The transaction has written something outside the caller's scope.</exception>
     public void RequireAccess(Store.WorkingTransaction trial)
     {
-        if (Scope?.CheckChanges(trial) is { } denied)
+        if ((Scope?.CheckChanges(trial) ?? Control.Teams.TeamQuotas.Check(trial)) is { } denied)
         {
             throw denied.ToRpcException();
         }

@@ -13,8 +13,20 @@ public sealed record GitSync
 
     public required GitSource Source { get; init; }
 
-    /// <summary>The id of the scoped identity that has set the source. Each sync has its scope. Empty for all others.</summary>
+    /// <summary>
+    /// The id of the scoped identity that has set the source. Empty for all others. Without <see cref="Teams"/>, each
+    /// sync has its scope.
+    /// </summary>
     public string Follower { get; init; } = "";
+
+    /// <summary>The teams whose rights each sync has. Stored since <see cref="FeatureLevels.Fourth"/>.</summary>
+    public ValueList<string> Teams { get; init; } = [];
+
+    public bool IsScoped => Follower.Length > 0 || !Teams.IsEmpty;
+
+    /// <summary>Whose rights each sync has, for people.</summary>
+    public string Rights =>
+        Teams.IsEmpty ? (IsScoped ? $"identity {Follower}" : "the whole cluster") : $"team {string.Join(", ", Teams)}";
 
     /// <summary>Counts the requests of users for a sync. A request deploys even a commit that was tried before.</summary>
     public long Request { get; init; }

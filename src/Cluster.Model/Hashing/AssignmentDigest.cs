@@ -37,6 +37,7 @@ public static class AssignmentDigest
         if (!assignment.Addresses.IsEmpty) Add(hash, assignment.Addresses);
         if (!assignment.Generic.IsEmpty) hash.Add(assignment.Generic);
         if (assignment.RestartsIfUnhealthy) hash.Add("restarts if unhealthy");
+        if (assignment.IsFenced) hash.Add("fenced");
         if (assignment.UsedAttempts != 0) hash.Add($"used attempts {assignment.UsedAttempts}");
         if (assignment.Restart is { } restart)
         {
@@ -123,6 +124,7 @@ public static class AssignmentDigest
         if (node.Encryption != Encryption.EncryptionStage.Off) hash.Add((long)node.Encryption);
         if (node.IsDown) hash.Add("down");
         if (node.AnswersProbes) hash.Add("answers probes");
+        if (node.HasFences) hash.Add("has fences");
         return Finish(hash);
     }
 
@@ -150,6 +152,7 @@ public static class AssignmentDigest
         hash.Add(service.Name);
         Add(hash, service.Networks);
         Add(hash, service.Addresses);
+        foreach (NetworkId network in service.PrivateNameOn) hash.Add($"private name on {network}");
         hash.Add((long)service.PublishedPorts.Count);
         foreach (PortSpec port in service.PublishedPorts)
         {

@@ -36,11 +36,7 @@ public sealed record AccessScope
             parsed.Add(grant.Value);
         }
 
-        AccessScope scope = new()
-        {
-            Stacks = [.. stacks.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)],
-            Grants = [.. parsed.Distinct().OrderBy(static grant => grant.ToString(), StringComparer.Ordinal)],
-        };
+        AccessScope scope = Sorted(stacks, parsed);
         return scope.Validate() is { } error ? error : scope;
     }
 
@@ -80,9 +76,26 @@ public sealed record AccessScope
     public bool Contains(AccessScope other) =>
         other.Stacks.All(Covers) && other.Grants.All(grant => Allows(grant.Kind, grant.Pattern));
 
+    /// <summary>Returns what any of the scopes allows.</summary>
+    public static AccessScope Union(IReadOnlyList<AccessScope> scopes) =>
+        scopes is [var only]
+            ? only
+            : Sorted(scopes.SelectMany(static one => one.Stacks), scopes.SelectMany(static one => one.Grants));
+
+    /// <summary>Whether managers below <see cref="FeatureLevels.Fourth"/> could not read it.</summary>
+    public bool NeedsFourthLevel() =>
+        Grants.Any(static grant => grant.Kind is GrantKind.Priority or GrantKind.NodeAccess);
+
     public override string ToString() =>
         string.Join(
             ", ",
             Stacks.Select(static stack => $"stack:{stack}").Concat(Grants.Select(static one => $"{one}"))
         );
+
+    private static AccessScope Sorted(IEnumerable<string> stacks, IEnumerable<Grant> grants) =>
+        new()
+        {
+            Stacks = [.. stacks.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)],
+            Grants = [.. grants.Distinct().OrderBy(static grant => grant.ToString(), StringComparer.Ordinal)],
+        };
 }

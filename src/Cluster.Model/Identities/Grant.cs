@@ -29,6 +29,15 @@ public enum GrantKind
 
     /// <summary>Everything that reaches the host, including all bind mounts. It has no pattern.</summary>
     Host,
+
+    /// <summary>The highest priority of a service. Stored from <see cref="FeatureLevels.Fourth"/> on.</summary>
+    Priority,
+
+    /// <summary>
+    /// Connections to the nodes' own ports and to link-local addresses, which a personal team has anyway. It has no
+    /// pattern, and is stored from <see cref="FeatureLevels.Fourth"/> on.
+    /// </summary>
+    NodeAccess,
 }
 
 /// <summary>Access to something outside the stacks of a scope, written <c>KIND:PATTERN</c> or <c>host</c>.</summary>
@@ -50,6 +59,8 @@ public sealed record Grant(GrantKind Kind, string Pattern)
         "port",
         "bind",
         "host",
+        "priority",
+        "node-access",
     ];
 
     public static string NameOf(GrantKind kind) => KindNames[(int)kind];
@@ -61,7 +72,8 @@ public sealed record Grant(GrantKind Kind, string Pattern)
         {
             return ClusterError.Invalid(
                 $"grant: '{text}' is not a grant; you can use secret:NAME, config:NAME, volume:NAME, network:NAME, "
-                    + "image:NAME, build:NAME, registry:HOST, hostname:NAME, port:PORT[-PORT], bind:PATH and host"
+                    + "image:NAME, build:NAME, registry:HOST, hostname:NAME, port:PORT[-PORT], priority:NUMBER, "
+                    + "node-access, bind:PATH and host"
             );
         }
 
@@ -88,7 +100,9 @@ public sealed record Grant(GrantKind Kind, string Pattern)
         string? problem = Kind switch
         {
             GrantKind.Host => Pattern.Length == 0 ? null : "'host' takes no pattern; 'bind:PATH' grants one path",
+            GrantKind.NodeAccess => Pattern.Length == 0 ? null : "'node-access' takes no pattern",
             GrantKind.Port => PortsOf(Pattern) is null ? "you can use a port, a range such as 8000-8100, or '*'" : null,
+            GrantKind.Priority => PriorityOf(Pattern) is null ? "you can use a whole number above 0" : null,
             _ when Pattern.Length is 0 or > MaxPatternLength =>
                 $"it needs a pattern of 1 to {MaxPatternLength} characters",
             _ when !Pattern.All(IsPatternCharacter) =>
@@ -105,7 +119,7 @@ public sealed record Grant(GrantKind Kind, string Pattern)
     {
         if (Kind == GrantKind.Host)
         {
-            return kind is GrantKind.Host or GrantKind.Bind;
+            return kind is GrantKind.Host or GrantKind.Bind or GrantKind.NodeAccess;
         }
 
         if (kind != Kind)
@@ -115,7 +129,9 @@ public sealed record Grant(GrantKind Kind, string Pattern)
 
         return kind switch
         {
+            GrantKind.NodeAccess => true,
             GrantKind.Port => AllowsPorts(name),
+            GrantKind.Priority => PriorityOf(name) <= PriorityOf(Pattern),
             GrantKind.Bind => AllowsPath(name),
             GrantKind.Hostname => Matches(Pattern, name.ToLowerInvariant()),
             _ => Matches(Pattern, name),
@@ -155,6 +171,11 @@ public sealed record Grant(GrantKind Kind, string Pattern)
 
         return first <= last ? (first, last) : null;
     }
+
+    private static int? PriorityOf(string text) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int priority) && priority > 0
+            ? priority
+            : null;
 
     private static int? PortOf(string text) =>
         ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out ushort port) && port > 0

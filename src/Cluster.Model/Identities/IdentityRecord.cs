@@ -13,8 +13,14 @@ public sealed record IdentityRecord
 
     public UserRole Role { get; init; }
 
-    /// <summary>Null for the whole cluster. It is set exactly if the certificate is a scoped one.</summary>
+    /// <summary>
+    /// Null for the whole cluster. It is set exactly if the certificate is a scoped one. From
+    /// <see cref="FeatureLevels.Fourth"/> on, its content moves to a personal team.
+    /// </summary>
     public AccessScope? Scope { get; init; }
+
+    /// <summary>The teams whose rights a scoped identity has.</summary>
+    public ValueList<string> Teams { get; init; } = [];
 
     public IdentityOrigin Origin { get; init; }
 
@@ -37,6 +43,9 @@ public sealed record IdentityRecord
 
     /// <summary>Whether its holder obtained it by logging in, and not from an administrator.</summary>
     public bool IsLogin => Origin is not (IdentityOrigin.CertIssue or IdentityOrigin.Unrecorded);
+
+    /// <summary>Whether its holder ended it, and not an administrator.</summary>
+    public bool IsLoggedOut => IsLogin && Revocation?.By == $"user:{Name}";
 
     /// <summary>The time from which the record may be deleted.</summary>
     public ClusterTime KeptUntil => ExpiresAt + KeptAfterExpiry;

@@ -5,6 +5,13 @@ namespace Cluster.Model.Identities;
 /// <summary>The words by which lists and the audit trail describe identities.</summary>
 public static class IdentityText
 {
+    /// <summary>Describes rights as an administrator gave them.</summary>
+    public static string Of(AccessScope own, ValueList<string> teams) =>
+        string.Join(
+            ", ",
+            teams.Select(static team => $"team:{team}").Append($"{own}").Where(static part => part.Length > 0)
+        );
+
     public static string Of(UserRole role) =>
         role switch
         {

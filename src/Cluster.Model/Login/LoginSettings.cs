@@ -70,5 +70,8 @@ public sealed record LoginCondition(string Claim, string Pattern)
 /// <summary>A role, and a scope as the administrator wrote it.</summary>
 public sealed record LoginRights(UserRole Role, ValueList<string> Stacks, ValueList<string> Grants)
 {
-    public bool IsScoped => !Stacks.IsEmpty || !Grants.IsEmpty;
+    /// <summary>Stored from <see cref="FeatureLevels.Fourth"/> on.</summary>
+    public ValueList<string> Teams { get; init; } = [];
+
+    public bool IsScoped => !Stacks.IsEmpty || !Grants.IsEmpty || !Teams.IsEmpty;
 }

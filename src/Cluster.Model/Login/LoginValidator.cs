@@ -55,7 +55,7 @@ public static class LoginValidator
             ?? ScopeOf(link.Rights).Error;
     }
 
-    /// <summary>The value is null for the whole cluster.</summary>
+    /// <summary>Returns the scope apart from that of the teams. The value is null for the whole cluster.</summary>
     public static Result<AccessScope?> ScopeOf(LoginRights rights)
     {
         if (!rights.IsScoped)
@@ -66,6 +66,11 @@ public static class LoginValidator
         if (rights.Role == UserRole.Administrator)
         {
             return ClusterError.Invalid("role: an administrator cannot be limited to stacks; use reader or operator");
+        }
+
+        if (rights.Stacks.IsEmpty && rights.Grants.IsEmpty)
+        {
+            return AccessScope.Nothing;
         }
 
         Result<AccessScope> scope = AccessScope.Parse(rights.Stacks, rights.Grants);

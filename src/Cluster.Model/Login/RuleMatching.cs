@@ -34,7 +34,10 @@ public static class RuleMatching
             rules[0].Rights.Role,
             rules.SelectMany(static rule => rule.Rights.Stacks).Distinct(StringComparer.Ordinal).ToValueList(),
             rules.SelectMany(static rule => rule.Rights.Grants).Distinct(StringComparer.Ordinal).ToValueList()
-        );
+        )
+        {
+            Teams = rules.SelectMany(static rule => rule.Rights.Teams).Distinct(StringComparer.Ordinal).ToValueList(),
+        };
     }
 
     private static bool Matches(LoginRule rule, LoginProvider provider, LoginClaims claims) =>

@@ -43,6 +43,9 @@ public sealed record NodeEndpoint(NodeId Id, NetworkAddress Address)
 
     /// <summary>Whether the node's version answers path probes. The silence of an older one means nothing.</summary>
     public bool AnswersProbes { get; init; }
+
+    /// <summary>Whether the cluster has a fenced team, so that every node needs this address. It is the same for all nodes.</summary>
+    public bool HasFences { get; init; }
 }
 
 /// <summary>Describes how a service is reached on a node's networks and through the routing mesh.</summary>
@@ -54,6 +57,9 @@ public sealed record ServiceEndpoint
 
     /// <summary>The service's networks, with its aliases on each.</summary>
     public ValueList<NetworkAttachment> Networks { get; init; } = [];
+
+    /// <summary>See <see cref="ServiceRecord.PrivateNameOn"/>.</summary>
+    public ValueList<NetworkId> PrivateNameOn { get; init; } = [];
 
     /// <summary>The service's virtual IP on each network. Empty if its name resolves to its tasks' addresses.</summary>
     public ValueList<AttachedAddress> Addresses { get; init; } = [];

@@ -29,6 +29,12 @@ public sealed record ServiceRecord
     public ValueList<AttachedAddress> Addresses { get; init; } = [];
 
     /// <summary>
+    /// The networks on which only its own stack finds the service by its short name, because another stack has that name
+    /// there. Stored from <see cref="FeatureLevels.Fourth"/> on.
+    /// </summary>
+    public ValueList<NetworkId> PrivateNameOn { get; init; } = [];
+
+    /// <summary>
     /// The service's routing mesh ports: those of the spec, with a port allocated where the spec gives none.
     /// </summary>
     public ValueList<PortSpec> PublishedPorts { get; init; } = [];

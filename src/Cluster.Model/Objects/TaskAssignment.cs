@@ -29,6 +29,9 @@ public sealed record TaskAssignment
 
     public ValueList<AttachedAddress> Addresses { get; init; } = [];
 
+    /// <summary>See <see cref="Identities.TeamRecord.IsFenced"/>.</summary>
+    public bool IsFenced { get; init; }
+
     public ValueList<GenericResource> Generic { get; init; } = [];
 
     /// <summary>The service's current stop periods, or null if they equal the template's.</summary>

@@ -84,8 +84,9 @@ internal sealed class TaskBridge
     /// <summary>Connects the task's namespace, and returns the task's address and the node's.</summary>
     /// <param name="isInternal">Whether the task may only reply, and not open connections.</param>
     public (IPAddress Task, IPAddress Node) Plug(
-        TaskId taskId, IEnumerable<LocalPort> ports, bool isInternal, RouteSocket inside, SafeFileHandle taskNamespace)
+        Agent.Networking.NetworkRequest request, bool isInternal, RouteSocket inside, SafeFileHandle taskNamespace)
     {
+        TaskId taskId = request.TaskId;
         (Link bridge, IPNetwork subnet) = _bridge.Ensure(_routes);
         IReadOnlyDictionary<TaskId, IPAddress> addresses = Addresses();
         if (!addresses.TryGetValue(taskId, out IPAddress? address) || !subnet.Contains(address))
@@ -100,8 +101,8 @@ internal sealed class TaskBridge
         inside.SetRoute(peer, RouteSettings.Default(gateway));
         if (hasIpv6) inside.SetRoute(peer, RouteSettings.Default(Ipv6.AddressOf(gateway)));
         if (isInternal) Nftables.Apply(InternalRules.Render());
-        Nftables.Apply(EndpointRules.Render(device, gateway, Ipv6, isInternal));
-        _forwards.Set(subnet, address, ports);
+        Nftables.Apply(EndpointRules.Render(device, gateway, Ipv6, isInternal, request.IsFenced));
+        _forwards.Set(subnet, address, request.Ports);
         SwitchOnForwarding();
         return (address, gateway);
     }

@@ -10,7 +10,7 @@ namespace Cluster.Network.Discovery;
 /// active tasks if it has none; with the prefix <c>tasks.</c> they always resolve to the tasks. Each task resolves by
 /// its own name and by its short id, the container's default host name. Any name may have the network's name as a
 /// suffix, as in <c>db.shop_default</c>. If stacks on a shared network use the same service name, a query resolves
-/// within the caller's own stack. Pure and immutable.
+/// within the caller's own stack, and other stacks do not get a name that the managers made private. Pure and immutable.
 /// </summary>
 internal sealed class DnsRecords
 {
@@ -91,6 +91,8 @@ internal sealed class DnsRecords
         List<IPAddress> active = [], opening = [];
         List<(string Name, IPAddress Address)> waiting = [];
         string? stack = StackOf(service.Name, attachment.Aliases);
+        bool isPrivate = service.PrivateNameOn.Contains(network);
+        bool IsShared(string name) => !isPrivate || !service.Name.EndsWith("_" + name, StringComparison.OrdinalIgnoreCase);
         foreach (TaskEndpoint task in tasks)
         {
             if (stack is not null) _stacks[task.Id] = stack;
@@ -103,7 +105,7 @@ internal sealed class DnsRecords
             _tasks[task.Id.ShortText] = address;
             if (task.Hostname.Length == 0 || task.Absence == EndpointAbsence.Replaced) continue;
             if (task is { Role: not MemberRole.None, IsOpening: true }) waiting.Add((task.Hostname.ToLowerInvariant(), address));
-            AddHost(task.Hostname.ToLowerInvariant(), address, task.TakesConnections);
+            if (IsShared(task.Hostname)) AddHost(task.Hostname.ToLowerInvariant(), address, task.TakesConnections);
             if (stack is not null) AddHost(stack + task.Hostname.ToLowerInvariant(), address, task.TakesConnections);
         }
 
@@ -117,7 +119,7 @@ internal sealed class DnsRecords
 
         IEnumerable<string> names = attachment.Aliases.Prepend(service.Name).Select(static name => name.ToLowerInvariant());
         if (stack is not null) names = names.SelectMany(name => (string[])[name, stack + name]);
-        foreach (string name in names.Distinct(StringComparer.Ordinal))
+        foreach (string name in names.Where(IsShared).Distinct(StringComparer.Ordinal))
         {
             // Members with a service each find one another before they are ready, if their host names are the services' names.
             IPAddress[] hosts = [.. waiting.Where(one => name == one.Name || name == stack + one.Name).Select(static one => one.Address)];

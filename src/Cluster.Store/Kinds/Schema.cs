@@ -35,6 +35,8 @@ internal static class Schema
         RemovedNodeRows.Kind,
         LoginTicketRows.Kind,
         SlotAddressRows.Kind,
+        TeamRows.Kind,
+        NameOwnerRows.Kind,
     ];
 
     public static readonly PerTable<TableRows> NoRows = new([.. All.Select(static kind => kind.NoRows())]);

@@ -130,7 +130,8 @@ public sealed class CodecRoundTripTests
         random.Next<StackRecord>(), random.Next<Revision>(), random.Next<Cluster.Model.Problems.ProblemRecord>(),
         random.Next<Cluster.Model.Identities.IdentityRecord>(), random.Next<Cluster.Model.Identities.RevokedName>(),
         random.Next<Cluster.Model.Audit.AuditEntry>(),
-        random.Next<Cluster.Model.Members.SlotAddress>(),
+        random.Next<Cluster.Model.Members.SlotAddress>(), random.Next<Cluster.Model.Identities.TeamRecord>(),
+        random.Next<Cluster.Model.Identities.NameOwner>(),
         random.Next<Cluster.Model.Login.LoginTicket>() with
         {
             Link = random.Next<Cluster.Model.Login.LoginLink>(), Session = random.Next<Cluster.Model.Login.LoginSession>(),
@@ -144,6 +145,7 @@ public sealed class CodecRoundTripTests
         random.Next<NetworkId>(), random.Next<AttachedAddress>(), random.Next<PublishedPortKey>(), random.Next<SecretId>(), random.Next<StackId>(),
         random.Next<RevisionKey>(), random.Next<Cluster.Model.Problems.ProblemKey>(), random.Next<Cluster.Model.Members.SlotAddressKey>(),
         random.Next<Cluster.Model.Identities.IdentityId>(), random.Next<Cluster.Model.Identities.RevokedNameKey>(),
+        random.Next<Cluster.Model.Identities.TeamKey>(), random.Next<Cluster.Model.Identities.OwnedName>(),
         random.Next<Cluster.Model.Audit.AuditEntryId>(), random.Next<Cluster.Model.Login.LoginTicketId>(),
     ];
 

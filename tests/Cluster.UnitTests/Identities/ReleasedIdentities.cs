@@ -71,7 +71,7 @@ internal static class ReleasedIdentities
         (await new IdentitiesClient(channel).GetOwnIdentityAsync(new())).Identity;
 
     /// <summary>The manager's certificate is valid only by the manager's clock, so the client does not check it.</summary>
-    private static RpcChannel Connect(NodeDaemon node, X509Certificate2 certificate)
+    public static RpcChannel Connect(NodeDaemon node, X509Certificate2 certificate)
     {
         SslStreamCertificateContext context = SslStreamCertificateContext.Create(certificate, null, offline: true);
         return new RpcChannel(

@@ -62,7 +62,7 @@ public sealed partial class MethodAccessTests
         "Alerting/ListAlerts",
         "Insight/ReadFigures", "Insight/ReadPresentUsage", "Insight/ReadTimelines", "Insight/TraceWays",
         "Watch/Watch", "Control/GetConfig", "Control/GetSecret", "Control/ListConfigs", "Control/ListSecrets",
-        "Identities/GetOwnIdentity",
+        "Identities/GetOwnIdentity", "Identities/ListTeams",
         "CsiVolumes/GetCsiVolume", "CsiVolumes/ListCsiVolumes",
         "Logins/LogOut",
         "GitStacks/GetGitProgress",
@@ -94,7 +94,7 @@ public sealed partial class MethodAccessTests
     [
         "Control/CreateBackup", "Control/GetJoinTokens", "Control/GetUnlockKey", "Control/IssueUserCertificate", "Control/RotateJoinToken",
         "Audit/ListAuditEvents", "Identities/ListIdentities", "Identities/RevokeIdentities", "Identities/UnblockLogins",
-        "Identities/UpdateIdentities",
+        "Identities/UpdateIdentities", "Identities/CreateTeam", "Identities/UpdateTeam", "Identities/RemoveTeam",
         "Alerting/AddReceiver", "Alerting/RemoveReceiver", "Alerting/ResumeReceiver", "Alerting/TestReceiver",
         "Control/RetireSecretRecipients", "Control/RotateSecretRecipient",
         "Logins/AddLoginProvider", "Logins/AddLoginRule", "Logins/CreateLoginLink", "Logins/GetLoginSettings", "Logins/RemoveLoginLinks",

@@ -10,7 +10,7 @@ using Task = System.Threading.Tasks.Task;
 
 namespace Cluster.UnitTests.Scopes;
 
-/// <summary>A stack that a scoped identity makes follow Git gets no more than that identity's rights.</summary>
+/// <summary>A stack that a scoped identity makes follow Git gets no more than the rights of its teams.</summary>
 public sealed class ScopedGitTests
 {
     /// <summary>Nothing listens there.</summary>
@@ -48,25 +48,29 @@ public sealed class ScopedGitTests
     }
 
     [Fact]
-    public async Task The_stack_remembers_a_scoped_follower_until_somebody_else_sets_the_source()
+    public async Task A_source_keeps_the_rights_of_its_team_when_an_administrator_sets_it_again()
     {
         await using ScopedManager cluster = await StartAsync();
         GitStacks.GitStacksClient git = new(await cluster.ConnectAsync(UserRole.Operator, Own, "host"));
+        GitSource source = new() { Url = Url, Files = { "compose.yml" } };
 
-        Assert.NotEmpty((await Follow(git, Own, new() { Url = Url, Files = { "compose.yml" } })).Git.Follower);
-        Assert.Empty(
-            (await Follow(new(cluster.Root), Own, new() { Url = Url, Files = { "compose.yml" } })).Git.Follower
-        );
+        Assert.Equal(["user.ci"], (await Follow(git, Own, source)).Git.Teams);
+        Assert.Equal(["user.ci"], (await Follow(new(cluster.Root), Own, source)).Git.Teams);
+        Assert.Empty((await Follow(new(cluster.Root), Foreign, source)).Git.Teams);
     }
 
     [Fact]
-    public async Task The_calls_of_a_sync_have_the_scope_of_its_follower_until_that_is_revoked()
+    public async Task The_calls_of_a_sync_have_the_rights_of_its_source_until_its_author_is_revoked()
     {
         await using NodeDaemon daemon = await NodeDaemon.StartAsync();
         await daemon.InitAsync();
         TwoStacks stacks = await DeployAsync(daemon.Control);
-        string follower = Cluster.Model.Identities.IdentityId.Of(await stacks.IssueAsync(UserRole.Operator)).ToString();
-        Metadata headers = new() { { GitSyncOptions.FollowerHeader, follower } };
+        await using Cluster.Rpc.RpcChannel author = Cluster.UnitTests.Identities.ReleasedIdentities.Connect(
+            daemon,
+            await stacks.IssueAsync(UserRole.Operator, Own, "host")
+        );
+        await Follow(new(author), Own, new() { Url = Url, Files = { "compose.yml" } });
+        Metadata headers = new() { { GitSyncOptions.FollowerHeader, Own } };
         ControlClient root = daemon.Control;
         StackSpec greedy = StackOf(Own);
         greedy.Services[0].Container.Files[0].Name = "canary_key";

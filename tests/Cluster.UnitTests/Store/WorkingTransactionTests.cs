@@ -106,6 +106,8 @@ public sealed class WorkingTransactionTests
             tx.Put(new Cluster.Model.Csi.CsiVolume { Id = new(1), Spec = Csi.CsiScene.Spec("data") });
             tx.Put(new Cluster.Model.Identities.IdentityRecord { Id = new(1), Name = "ann" });
             tx.Put(new Cluster.Model.Identities.RevokedName { Name = "bob", Revocation = new(default, "user:ann") });
+            tx.Put(new Cluster.Model.Identities.TeamRecord { Name = "shop" });
+            tx.Put(new Cluster.Model.Identities.NameOwner(new("volume:shop_test_data"), "shop"));
             tx.Put(new Cluster.Model.Audit.AuditEntry { Id = new(1) });
             tx.Put(StoreRows.VolumeClaim("db", 1, "data", 1));
             tx.Put(new Cluster.Model.Volumes.VolumeRecord { Id = new(1), Name = "data", NodeId = new(1) });

@@ -72,7 +72,7 @@ internal sealed class EndpointDirectory
         ItemGroup nodes = _nodes.With(touched.Nodes), networks = _networks.With(touched.Networks);
         Tell(affected, networks);
         if (!ReferenceEquals(nodes, _nodes)) TellAll(affected, networks); // whoever is on a network hears from all nodes
-        if (!ReferenceEquals(nodes, _nodes)) affected.IsEverybody |= AreEncrypting(nodes) || AreEncrypting(_nodes);
+        if (!ReferenceEquals(nodes, _nodes)) affected.IsEverybody |= AreForEverybody(nodes) || AreForEverybody(_nodes);
         ImmutableSortedDictionary<ServiceId, EndpointGroup>.Builder services = _services.ToBuilder();
         bool isOther = hasOtherRoutes || !ReferenceEquals(nodes, _nodes) || !ReferenceEquals(networks, _networks);
         foreach ((ServiceId id, SortedDictionary<AssignmentKey, AssignmentItem?> changed) in touched.Services)
@@ -110,7 +110,8 @@ internal sealed class EndpointDirectory
     }
 
     /// <summary>Then even a node without networks needs all nodes, to set up and test its tunnel.</summary>
-    private static bool AreEncrypting(ItemGroup nodes) => nodes.Items is [{ Content: NodeEndpoint { Encryption: not EncryptionStage.Off } }, ..];
+    private static bool AreForEverybody(ItemGroup nodes) =>
+        nodes.Items is [{ Content: NodeEndpoint { Encryption: not EncryptionStage.Off } or NodeEndpoint { HasFences: true } }, ..];
 
     private static bool IsIngress(AssignmentKey network) => network.Id == NetworkRecord.IngressId.Value;
 
@@ -139,7 +140,7 @@ internal sealed class EndpointDirectory
             (EndpointSet.NetworksId, own),
             .. networks.SelectMany(network => _unpublishedByNetwork.Value[network])
                 .DistinctBy(static service => service.Id).OrderBy(static service => service.Id),
-            (EndpointSet.NodesId, own.Items.IsEmpty && !AreEncrypting(_nodes) ? ItemGroup.Empty : _nodes),
+            (EndpointSet.NodesId, own.Items.IsEmpty && !AreForEverybody(_nodes) ? ItemGroup.Empty : _nodes),
         ]);
     }
 }

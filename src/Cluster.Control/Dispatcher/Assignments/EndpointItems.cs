@@ -29,6 +29,7 @@ internal static class EndpointItems
             Encryption = view.Cluster?.Encryption ?? EncryptionStage.Off,
             IsDown = view.Cluster is { Encryption: not EncryptionStage.Off } && node.Status.State == NodeState.Down,
             AnswersProbes = node.Description.FeatureLevel >= FeatureLevels.Fourth,
+            HasFences = view.SharedTeams.Any(static team => team.IsFenced),
         })
         : null;
 
@@ -98,6 +99,7 @@ internal static class EndpointItems
             Id = service.Id,
             Name = service.Spec.Name,
             Networks = service.Spec.Networks,
+            PrivateNameOn = service.PrivateNameOn,
             Addresses = service.Addresses,
 
             // In the order in which agents decode them.

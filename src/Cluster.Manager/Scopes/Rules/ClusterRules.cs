@@ -9,6 +9,7 @@ internal static class ClusterRules
         [
             ScopeRule.Harmless("/grpc.health.v1.Health/Watch"),
             ScopeRule.Harmless("Identities/GetOwnIdentity"),
+            ScopeRule.Harmless("Identities/ListTeams"),
             new ScopeRule("Logins/LogOut") { ChangesOnlyCaller = true },
             ScopeRule.Denied("Control/UpdateNode", "nodes serve all stacks"),
             ScopeRule.Denied("Control/RemoveNode", "nodes serve all stacks"),

@@ -67,6 +67,7 @@ internal sealed class LiveFeed(ClusterConnection daemon, EventStream events, Use
             ["name"] = viewer?.Name ?? "root",
             ["role"] = ObjectJson.Word(viewer?.Role ?? UserRole.Administrator),
             ["mayChange"] = viewer is not { Role: UserRole.Reader },
+            ["stacks"] = viewer is { IsScoped: true } ? JsonText.Of((await daemon.GetOwnIdentityAsync(ct)).Identity?.Scope?.Stacks ?? []) : null,
         },
         ["node"] = new JsonArray([.. (await daemon.ListNodesAsync(ct)).Select(node => ObjectJson.Of(_health.Take(node.ToModel())))]),
         ["service"] = new JsonArray([.. services.Select(service => ObjectJson.Of(_health.Take(service.ToModel())))]),

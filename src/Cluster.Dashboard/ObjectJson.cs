@@ -155,6 +155,8 @@ internal static class ObjectJson
             ["commit"] = Model.Git.GitSync.Abbreviate(git.Synced?.Commit ?? ""),
             ["syncedAt"] = Milliseconds(git.SyncedAt),
             ["problem"] = git.Problem,
+            ["pausedBecause"] = git.PausedBecause,
+            ["teams"] = git.IsScoped ? JsonText.Of(git.Teams) : null,
             ["drift"] = new JsonArray([.. git.Drift.Select(static line => (JsonNode?)line)]),
         };
         json["outcome"] = stack.Release?.State.ToString().ToLowerInvariant();

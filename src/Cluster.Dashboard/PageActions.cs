@@ -38,6 +38,10 @@ internal static class PageActions
         "deploy" => StackEditor.DeployAsync,
         "rollback-stack" => static (daemon, given, ct) => Silently(
             RollBackStackAsync(daemon, Get(given, "stack"), Revision(given), ct)),
+        "follow-git" => GitActions.FollowAsync,
+        "sync-git" => GitActions.Steer(GitAction.Sync),
+        "pause-git" => GitActions.Steer(GitAction.Pause),
+        "resume-git" => GitActions.Steer(GitAction.Resume),
         "remove-stack" => static (daemon, given, ct) => Silently(RemoveStackAsync(daemon, Get(given, "stack"), ct)),
         "remove" => static (daemon, given, ct) => Silently(RemoveAsync(daemon, Get(given, "service"), ct)),
         "availability" => static (daemon, given, ct) => Silently(ChangeAsync(daemon, Get(given, "node"), Availability(Get(given, "to")), ct)),

@@ -23,6 +23,7 @@ internal static class PageQueries
         "stack-revisions" => static (daemon, of, ct) => RevisionsAsync(daemon, of, isStack: true, ct),
         "export" => StackEditor.ExportAsync,
         "identities" => IdentitiesPage.ListAsync,
+        "quotas" => static (daemon, _, ct) => TeamsQuery.ReadAsync(daemon, ct),
         "audit" => IdentitiesPage.ReadAuditAsync,
         "task" => TaskAsync,
         "node" => NodeAsync,

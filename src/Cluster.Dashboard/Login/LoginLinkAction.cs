@@ -14,10 +14,12 @@ internal static class LoginLinkAction
             Rights = new()
             {
                 Role = RoleOf(PageActions.Get(given, "role")),
+                Teams = { WordsOf(given, "teams") },
                 Stacks = { WordsOf(given, "stacks") },
                 Grants = { WordsOf(given, "grants") },
             },
         };
+        await daemon.RequireTeamsAsync(request.Rights, ct);
         CreateLoginLinkResponse link = await daemon.ChangeAsync(
             _ => daemon.Logins.CreateLoginLinkAsync(request, daemon.Soon(ct)),
             ct

@@ -118,8 +118,11 @@ const receiverTable = receivers => table('receivers', receivers, [
   {name: t('Last success'), cell: one => when(one.succeededAt)},
   isAdministrator() && {name: t('Action'), cell: receiverButtons},
 ], {
-  empty: nothing(t('No receivers yet, so nobody is told of problems. An administrator can add one:'),
-    'cluster alert add ops --slack URL'),
+  empty: cluster.viewer.stacks
+    ? nothing(t('Receivers are not shown to your team. An administrator can add one for your stacks:'),
+      'cluster alert add NAME --stack STACK --slack URL')
+    : nothing(t('No receivers yet, so nobody is told of problems. An administrator can add one:'),
+      'cluster alert add ops --slack URL'),
 });
 
 const silenceTable = silences => table('silences', silences, [

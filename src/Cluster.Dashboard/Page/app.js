@@ -163,10 +163,11 @@ class ClusterApp extends View {
   }
 
   settings() {
-    const {name, role, mayChange} = cluster.viewer;
+    const {name, role, mayChange, stacks} = cluster.viewer;
     const themes = [['system', t('System theme')], ['light', t('Light')], ['dark', t('Dark')]];
     return h('div', {class: 'settings'},
       cluster.isLoaded && h('p', {key: 'viewer'}, h('strong', null, name), ` · ${roles[role]}`,
+        stacks && h('span', {class: 'quiet'}, t('Limited to the stacks {stacks}', {stacks: stacks.join(', ')})),
         !mayChange && h('span', {class: 'quiet'}, t('{name} has read-only access', {name}))),
       logOutButton(),
       h('p', {key: 'link', class: 'quiet'},

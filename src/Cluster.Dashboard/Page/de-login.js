@@ -14,7 +14,8 @@ export default {
   'Create link': 'Link erstellen',
   'User name': 'Benutzername',
   'Limit to stacks': 'Auf Stacks beschränken',
-  'Patterns such as staging*. Empty: the whole cluster': 'Muster wie staging*. Leer: der ganze Cluster',
+  'Patterns such as staging*. Without teams and stacks: the whole cluster':
+    'Muster wie staging*. Ohne Teams und Stacks: der ganze Cluster',
   'Also allow': 'Außerdem erlauben',
   'Grants such as secret:shared-key': 'Freigaben wie secret:shared-key',
   'It works once, until {time}, and is not shown again. Send it only to that user.':

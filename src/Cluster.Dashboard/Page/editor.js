@@ -117,6 +117,7 @@ class StackEditor extends View {
         {names: names('updated')}),
       names('removed') && t('This removes {names}.', {names: names('removed')}),
       this.draft.renew && t('Services are redeployed if the registry has a newer image.'),
+      cluster.named('stack', name)?.git && t('Syncing with Git is paused.'),
       ...risks,
     ];
     if (consequences.some(Boolean) && !await confirm(t('Deploy {name}?', {name}), consequences, t('Deploy'))) return;

@@ -28,7 +28,8 @@ const wanted = [new URLSearchParams(location.search).get('language'), preference
 /** For Intl and toLocaleString. */
 export const language = wanted.map(name => name?.split('-')[0]).find(name => Object.hasOwn(languages, name)) ?? 'en';
 
-const dictionaries = ['-actions', '-alerts', '-identities', '-insight', '-login', '-node-failures', '-route-logs', ''];
+const dictionaries =
+  ['-actions', '-alerts', '-identities', '-insight', '-login', '-node-failures', '-route-logs', '-teams', ''];
 const files = language === 'en' ? [] : dictionaries.map(suffix => `./${language}${suffix}.js`);
 const dictionary = new Map((await Promise.all(files.map(file => import(file))))
   .flatMap(module => Object.entries(module.default)));

@@ -11,7 +11,8 @@ const roles = [['reader', t('reader')], ['operator', t('operator')], ['administr
 const fields = [
   {name: 'name', label: t('User name'), required: true},
   {name: 'role', label: t('Role'), options: roles},
-  {name: 'stacks', label: t('Limit to stacks'), hint: t('Patterns such as staging*. Empty: the whole cluster')},
+  {name: 'teams', label: t('Limit to teams'), hint: t('The user gets the rights of these teams')},
+  {name: 'stacks', label: t('Limit to stacks'), hint: t('Patterns such as staging*. Without teams and stacks: the whole cluster')},
   {name: 'grants', label: t('Also allow'), hint: t('Grants such as secret:shared-key')},
 ];
 

@@ -20,9 +20,11 @@ const noticeableSkew = 1000;
 
 const nodeState = node => state(nodeTones[node.state], node.state === 'ready' ? t('ready') : nodeSilence(node));
 
+const hidden = () => quiet(t('not shown to your team'));
+
 const share = (name, field) => ({
   name, sort: node => -(sharesOf(node)[field] || 0),
-  cell: node => node.state === 'ready' && meter(null, sharesOf(node)[field]),
+  cell: node => cluster.viewer.stacks ? hidden() : node.state === 'ready' && meter(null, sharesOf(node)[field]),
 });
 
 class NodesView extends View {
@@ -55,6 +57,7 @@ class NodesView extends View {
 }
 
 function actions(node) {
+  if (cluster.viewer.stacks) return [];
   const change = (label, to, more) => node.availability !== to
     && button(label, node.name, 'availability', {node: node.id, to}, more);
   return [
@@ -139,11 +142,13 @@ class NodeView extends View {
     ];
     return [
       card(null, facts(
-        fact(t('CPU'), [
+        fact(t('CPU'), cluster.viewer.stacks ? hidden() : [
           meter(null, cpu), quiet(tn(node.cpus, '{n} CPU', '{n} CPUs')), consumers(node, tasks, cpu),
         ]),
-        fact(t('Memory'), [meter(null, memory), quiet(bytesOf(usage.memory, node.memory) || bytes(node.memory))]),
-        fact(t('Disk'), [meter(null, disk), quiet(bytesOf(usage.diskUsed, usage.disk))]),
+        fact(t('Memory'), cluster.viewer.stacks ? hidden()
+          : [meter(null, memory), quiet(bytesOf(usage.memory, node.memory) || bytes(node.memory))]),
+        fact(t('Disk'), cluster.viewer.stacks ? hidden()
+          : [meter(null, disk), quiet(bytesOf(usage.diskUsed, usage.disk))]),
         fact(t('Address'), [node.address, node.hostname !== node.name && h('div', {class: 'quiet'}, node.hostname)]),
         fact(t('Role'), stateWord(node.role)),
         fact(t('Joined'), when(node.createdAt)),
@@ -156,7 +161,8 @@ class NodeView extends View {
         fact(t('Allowed privileges'), more.grants?.join(', ')),
         fact(t('Volume drivers'), lines(more.drivers ?? [])))),
       card(t('Tasks'),
-        taskTable('tasks', tasks.filter(task => !isOver(task)), nothing(t('No tasks.'))),
+        taskTable('tasks', tasks.filter(task => !isOver(task)),
+          nothing(cluster.viewer.stacks ? t('No tasks of your stacks.') : t('No tasks.'))),
         endedTasks(tasks.filter(isOver))),
       card(t('Resource usage'), lazy('usage-charts', {scope: 'node', of: node.id})),
       pathMatrix(node.id),

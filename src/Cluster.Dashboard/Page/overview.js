@@ -113,8 +113,9 @@ function figures(services) {
   const served = name => sum(services, service => usageOf('services', service.id)[name]);
   const part = (name, amount, all, note) => figure(
     name, [number(amount), quiet(` / ${number(all)}`)], note, all && amount / all, amount < all ? 'waiting' : 'up');
+  const lack = cluster.viewer.stacks ? t('not shown to your team') : t('no metrics yet');
   const share = (name, amount, all, note) =>
-    figure(name, all ? percent(amount / all) : '–', all ? note : t('no metrics yet'), all && amount / all);
+    figure(name, all ? percent(amount / all) : '–', all ? note : lack, all && amount / all);
   const requests = served('requests');
   return h('ul', {class: 'numbers', key: 'numbers'},
     part(t('Nodes'), ready.length, nodes.length, t('ready')),

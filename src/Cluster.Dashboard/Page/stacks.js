@@ -5,13 +5,14 @@ import {who} from './changes.js';
 import {cluster, View} from './cluster.js';
 import {h} from './dom.js';
 import './editor.js';
-import {gitCard, gitState} from './git.js';
+import {followButton, gitButtons, gitCard, gitState} from './git.js';
 import {revisions} from './history.js';
 import {healthOf, severity} from './judgement.js';
 import {t, tn} from './language.js';
 import './logs.js';
 import {deployLink} from './overview.js';
 import {card, facts, filter, gone, serviceLink, some, stackLink, table, tabs, title} from './parts.js';
+import {quotaCard} from './quotas.js';
 import {serviceTable} from './services.js';
 import {byName, fact, nothing, number, quiet, state, when} from './text.js';
 
@@ -39,7 +40,7 @@ class StacksView extends View {
     const empty = nothing(t('No stacks yet. A stack is a group of services deployed from a Compose file:'),
       'cluster stack deploy -c stack.yml NAME');
     return h('article', null,
-      title(t('Stacks'), {actions: [field, deployLink()]}),
+      title(t('Stacks'), {actions: [field, followButton(), deployLink()]}),
       card(null, table('stacks', cluster.all('stack').filter(stack => matches(stack.name)), [
         {name: t('Name'), kind: 'name', sort: stack => stack.name, cell: stack => stackLink(stack.name)},
         {name: t('State'), sort: stack => severity[judge(stack)[0]], cell: stack => state(...judge(stack))},
@@ -50,11 +51,13 @@ class StacksView extends View {
         {name: t('Tasks'), kind: 'number', cell: tasksOf},
         ...cluster.all('stack').some(stack => stack.git) ? [{name: t('Git'), cell: gitState}] : [],
         {name: t('Deployed'), kind: 'time', sort: stack => -stack.deployedAt, cell: deployed},
-      ], {empty: unless(empty)})));
+      ], {empty: unless(empty)})),
+      quotaCard());
   }
 }
 
 const actions = ({id, name, revision, isRemoving, git}) => !isRemoving && [
+  ...gitButtons({id, name, git}),
   revision > 1 && button(t('Roll back'), name, 'rollback-stack', {stack: id}, {
     question: t('Roll back {name}?', {name}),
     consequence: [

@@ -40,6 +40,11 @@ public sealed partial class ScopedDashboardTests : IAsyncLifetime
         ["check"] = ("POST", "stack", Denied),
         ["deploy"] = ("POST", "stack", Denied),
         ["rollback-stack"] = ("POST", "stack", Hidden),
+        ["follow-git"] = ("POST", "stack", Denied),
+        ["sync-git"] = ("POST", "stack", Hidden),
+        ["pause-git"] = ("POST", "stack", Hidden),
+        ["resume-git"] = ("POST", "stack", Hidden),
+        ["quotas"] = ("GET", "node", Reduced),
         ["remove-stack"] = ("POST", "stack", Hidden),
         ["availability"] = ("POST", "node", Denied),
         ["node-labels"] = ("POST", "node", Denied),
@@ -219,6 +224,7 @@ public sealed partial class ScopedDashboardTests : IAsyncLifetime
                 ["type"] = "webhook",
                 ["url"] = "http://127.0.0.1:1/",
             },
+            "follow-git" => new() { ["url"] = "https://127.0.0.1:1/canary.git", ["files"] = "compose.yml" },
             "node-labels" => new() { ["labels"] = "zone=a" },
             "create-secret" or "update-secret" or "remove-secret" => new()
             {

@@ -133,7 +133,7 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
             }
 
             moreWork |= group.Queue.Count > 0;
-            if (group.Queue.Count == 0 && !MayPreempt(group)) _preemption.Release(group.Key, queue);
+            if (group.Queue.Count == 0 && (!MayPreempt(group) || LacksMoreThanRoom(transaction, group))) _preemption.Release(group.Key, queue);
             else if (group.Queue.Count == 0 && (isTried || isPreemptionDue)) _mayPreempt |= !_preemption.MakeRoom(group, queue, context);
             if (group.Waiting.Count > 0) nextWake = ReconcileResult.Earlier(nextWake, Tell(transaction, group, context, reports));
             moreWork |= group.MustTell;
@@ -160,6 +160,12 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
     private bool MayPreempt(PlacementGroup group) =>
         caches.Load.HasPriorities && group is { Waiting.Count: > 0, SlotWait: null, Filters.TakesRoom: true }
         && PriorityOf(group) > caches.Load.LowestPriority;
+
+    /// <summary>A member learns only on a node that fits whether it gets the addresses of its slot.</summary>
+    private static bool LacksMoreThanRoom(StoreView view, PlacementGroup group) =>
+        view.GetTask(group.Waiting.Min.Id) is { } task && view.GetService(task.ServiceId) is { } service
+        && view.GetTemplate(task.Template) is { } template && SlotAddresses.AreLacking(task, template)
+        && SlotAddresses.FindWait(view, service, task, template) is { } wait && wait != SlotWait.ForPredecessor;
 
     /// <summary>Runs the filters. Room that is being made for a higher priority is not free, except for a slot that had it.</summary>
     private FilterResult Check(StoreView view, PlacementGroup group, NodeInfo node, out ValueList<HostPort> ports)

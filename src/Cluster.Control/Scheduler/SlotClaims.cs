@@ -33,6 +33,9 @@ internal sealed class SlotClaims
     private readonly Dictionary<NetworkId, SortedSet<TaskId>> _heirsOfNetwork = [];
     private readonly HashSet<SlotKey> _outdated = [];
 
+    /// <summary>The slots whose last task has ended without a claim. A later task there may have one.</summary>
+    private readonly HashSet<SlotKey> _vacant = [];
+
     /// <summary>The nodes whose claims have changed. The scheduler empties it.</summary>
     public SortedSet<NodeId> ChangedNodes { get; } = [];
 
@@ -66,21 +69,36 @@ internal sealed class SlotClaims
                 Remove(slot); // the scheduler goes on to the next task before it refreshes
             }
         }
-        else if (!task.IsLive() && (hasReservation || HasMoreToLeave(task)))
+        else if (
+            (_vacant.Count > 0 && _vacant.Remove(slot)) || (!task.IsLive() && (hasReservation || HasMoreToLeave(task)))
+        )
         {
             _outdated.Add(slot);
         }
     }
 
     /// <summary>The constraints or the node's labels may no longer allow the heir there.</summary>
-    public void Review(Func<SlotClaim, bool> isAffected) =>
+    public void Review(Func<SlotClaim, bool> isAffected)
+    {
         _outdated.UnionWith(_claims.Where(claim => isAffected(claim.Value)).Select(static claim => claim.Key));
+        _outdated.UnionWith(_vacant);
+    }
 
     public void Refresh(StoreView view)
     {
         foreach (SlotKey slot in _outdated)
         {
-            SlotClaim? claim = Find(view, slot);
+            TaskRecord? ended = FindEnded(view, slot);
+            SlotClaim? claim = ended is null ? null : ClaimOf(view, ended);
+            if (ended is not null && claim is null)
+            {
+                _vacant.Add(slot);
+            }
+            else
+            {
+                _vacant.Remove(slot);
+            }
+
             if (claim != _claims.GetValueOrDefault(slot))
             {
                 Remove(slot);
@@ -96,6 +114,7 @@ internal sealed class SlotClaims
         _claims.Clear();
         _ofNode.Clear();
         _heirsOfNetwork.Clear();
+        _vacant.Clear();
         _outdated.Clear();
         ChangedNodes.Clear();
         ChangedNetworks.Clear();
@@ -104,29 +123,25 @@ internal sealed class SlotClaims
     private static bool HasMoreToLeave(TaskRecord task) =>
         task.Addresses.Count + task.HostPorts.Count + task.Generic.Count > 0;
 
-    private static SlotClaim? Find(StoreView view, SlotKey slot)
+    /// <summary>Returns the last task of the slot that had a place, if it has ended and was not preempted.</summary>
+    private static TaskRecord? FindEnded(StoreView view, SlotKey slot)
     {
-        TaskRecord? previous = null;
-        TaskRecord? heir = null;
+        TaskRecord? last = null;
         foreach (TaskRecord task in view.TasksOfSlot(slot.ServiceId, slot.Slot))
         {
-            if (task.NodeId.IsNone)
-            {
-                heir = task.IsCurrent() ? task : heir;
-            }
-            else if (task.TakesSlot() && !IsOnlyPull(view, task) && IsNewest(task))
-            {
-                previous = task;
-            }
+            bool hadPlace = !task.NodeId.IsNone && task.TakesSlot() && !IsOnlyPull(view, task);
+            last = hadPlace && (last is null || TaskHandover.IsNewer(task, last)) ? task : last;
         }
 
-        if (previous is null || previous.IsLive() || previous.WasPreempted)
-        {
-            return null;
-        }
+        return last is null || last.IsLive() || last.WasPreempted ? null : last;
+    }
 
-        heir ??= previous.IsCurrent() ? previous : null;
-        if (heir is null || view.GetService(slot.ServiceId) is not { Removing: false } service)
+    private static SlotClaim? ClaimOf(StoreView view, TaskRecord previous)
+    {
+        TaskRecord? heir = view.TasksOfSlot(previous.ServiceId, previous.Slot)
+            .LastOrDefault(static task => task.NodeId.IsNone && task.IsCurrent())
+            ?? (previous.IsCurrent() ? previous : null);
+        if (heir is null || view.GetService(previous.ServiceId) is not { Removing: false } service)
         {
             return null;
         }
@@ -141,8 +156,6 @@ internal sealed class SlotClaims
         return isNewRun || isMisplaced
             ? null
             : new(previous, heir, template?.Resources.Reservations ?? default) { HostPorts = [.. named] };
-
-        bool IsNewest(TaskRecord task) => previous is null || TaskHandover.IsNewer(task, previous);
     }
 
     /// <summary>A task that only pulled an image keeps its row if it has failed, and has nothing to leave.</summary>

@@ -117,7 +117,7 @@ internal static class SilentNodeChecks
         else if (was.AssignedState == TaskState.Running && task.AssignedState == TaskState.Shutdown)
         {
             bool wasSilent = was.IsStandIn || isSilent;
-            if (wasSilent && IsPlain(state, service, task))
+            if (wasSilent && !task.WasPreempted && IsPlain(state, service, task))
             {
                 world.Counts.Add("silent node: task is replaced");
                 TaskRecord[] current = Array.FindAll(others, static other => other.DesiredState <= TaskState.Running);

@@ -127,6 +127,7 @@ internal sealed class UpdateChecks(SimulationWorld world)
     /// <summary>A task has to go anyway if its node is drained or no longer suits it, or if its volume moves.</summary>
     private static bool MayStay(StoreSnapshot state, ServiceRecord service, TaskRecord task) =>
         state.GetNode(task.NodeId) is { Spec.Availability: not NodeAvailability.Drain } node
+        && state.GetTask(task.Id) is not { WasPreempted: true }
         && !state.VolumeClaimsOfService(service.Spec.Name).Any(claim =>
             claim.Key.Slot == task.Slot && state.FindVolume(claim.NodeId, claim.Key.Volume) is { IsClosed: true })
         && Suits(node, service);

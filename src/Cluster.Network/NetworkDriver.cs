@@ -202,6 +202,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         RestoreForwarding();
         await RemoveOthersAsync(wanted.Where(request => request.Mode != NetworkMode.Host).Select(request => request.TaskId).ToHashSet());
         await RestoreLockedAsync(wanted, ct);
+        RemoveUnusedFence();
     }
 
     private async Task RestoreLockedAsync(IReadOnlyCollection<NetworkRequest> wanted, CancellationToken ct)
@@ -294,13 +295,14 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
 
     private async Task DetachLockedAsync(TaskId taskId)
     {
-        _attached.Remove(taskId);
+        _attached.Remove(taskId, out NetworkRequest? request);
         _internal.Remove(taskId);
         await _naming.DetachAsync(taskId);
         await _overlays.UnplugAsync(taskId);
         await _bridges.UnplugAsync(taskId);
         _bridge.Unplug(taskId);
         _namespaces.Remove(taskId.ToString());
+        if (request is { IsFenced: true }) RemoveUnusedFence();
     }
 
     private async Task RemoveOthersAsync(HashSet<TaskId> wanted)
@@ -368,6 +370,13 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
     private void ApplyFence()
     {
         if (_isTold || !_bridge.Rules.Contains(FenceRules.Name)) _fence.Apply(FenceRules.Render(_table));
+    }
+
+    private void RemoveUnusedFence()
+    {
+        if (HasFencedTasks || !_bridge.Rules.Contains(FenceRules.Name)) return;
+        _fence.Forget();
+        _fence.Apply(FenceRules.Removal);
     }
 
     /// <summary>Called only when the first port is published, because probing for IPVS may load its module.</summary>

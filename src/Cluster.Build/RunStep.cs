@@ -58,7 +58,7 @@ internal sealed class RunStep(
             build.Lease, ct);
         NetworkMode network = NetworkOf(instruction, build.Request);
         bool hasOwnNetwork = network == NetworkMode.Bridge && build.Request.NetworkName.Length > 0;
-        Labels labels = Labels.Empty.With(ContainerPlan.BuildLabel, build.Request.Names.FirstOrDefault() ?? "an image");
+        Labels labels = Labels.Empty.With(ContainerPlan.BuildLabel, build.Request.Names is [var name, ..] ? name : "an image");
         StandaloneSpec spec = new()
         {
             Container = new ContainerSpec

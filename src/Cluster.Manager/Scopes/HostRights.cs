@@ -67,9 +67,6 @@ internal static class HostRights
         return WriterScopes
             .InUse(view.Store)
             .Where(other => other.Grants.Any(Reserves))
-            .Any(other => !SharesStacks(view.Scope, other));
+            .Any(other => !view.Scope.SharesStacksWith(other));
     }
-
-    private static bool SharesStacks(AccessScope one, AccessScope other) =>
-        other.Stacks.Any(one.Covers) || one.Stacks.Any(other.Covers);
 }

@@ -76,6 +76,8 @@ public sealed record AccessScope
     public bool Contains(AccessScope other) =>
         other.Stacks.All(Covers) && other.Grants.All(grant => Allows(grant.Kind, grant.Pattern));
 
+    public bool SharesStacksWith(AccessScope other) => other.Stacks.Any(Covers) || Stacks.Any(other.Covers);
+
     /// <summary>Returns what any of the scopes allows.</summary>
     public static AccessScope Union(IReadOnlyList<AccessScope> scopes) =>
         scopes is [var only]

@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+
 namespace Cluster.Model.Identities;
 
 /// <summary>
@@ -7,6 +9,7 @@ namespace Cluster.Model.Identities;
 public sealed record NameOwner(OwnedName Key, string Stack);
 
 /// <param name="Text">The object as a grant would name it, such as <c>volume:shop_test_data</c>.</param>
+[SuppressMessage("Design", "CA1036", Justification = "Only the store orders keys.")]
 public readonly record struct OwnedName(string Text) : IComparable<OwnedName>
 {
     public static OwnedName Of(GrantKind kind, string name) => new($"{new Grant(kind, name)}");

@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+
 namespace Cluster.Model.Identities;
 
 /// <summary>
@@ -26,6 +28,7 @@ public sealed record TeamRecord
     public bool IsFenced => !IsPersonal && !Scope.Allows(GrantKind.NodeAccess);
 }
 
+[SuppressMessage("Design", "CA1036", Justification = "Only the store orders keys.")]
 public readonly record struct TeamKey(string Name) : IComparable<TeamKey>
 {
     public int CompareTo(TeamKey other) => string.CompareOrdinal(Name, other.Name);

@@ -118,6 +118,17 @@ internal static class VolumeRules
             return Denial.Of("the paths of a node are only for administrators without a scope");
         }
 
+        if (
+            request.Action == VolumeAction.Limit
+            && request.SizeLimit != Model.Volumes.SizeLimit.Default
+            && FindVolumeQuota(view) is { } team
+        )
+        {
+            return Denial.Of(
+                $"team {team} has a quota for volumes, which counts the sizes in the specs of services: change the size there"
+            );
+        }
+
         bool hasForeignId =
             request.VolumeId.Length > 0
             && view.Store.GetVolume(new(ScopedView.IdOf(request.VolumeId)))?.Name != request.Volume;
@@ -125,6 +136,11 @@ internal static class VolumeRules
             ?? NamesIn(request).FirstError(view.CheckVolume)
             ?? (hasForeignId ? Denial.Of($"volume_id is not that of volume {request.Volume}") : null);
     }
+
+    private static string? FindVolumeQuota(ScopedView view) =>
+        view
+            .Store.Teams.FirstOrDefault(team => team.Quota.VolumeBytes > 0 && team.Scope.SharesStacksWith(view.Scope))
+            ?.Name;
 
     /// <summary>The others list all volumes of a node, or belong to backups and imports, which reach the host.</summary>
     private static bool IsForUsers(VolumeAction action) =>

@@ -115,6 +115,19 @@ public sealed class MembershipPlanTests
         Assert.Equal(new MembershipStep.Change(MembershipChange.Remove(new(2))), Next(Voter(1), Voter(2), Voter(22)));
     }
 
+    [Fact]
+    public void A_drained_leader_hands_over_only_if_it_would_build_and_another_can_lead()
+    {
+        _scene.Drain(Manager("m1", 1));
+        Manager("m2", 2);
+        Assert.Null(Next(Voter(1), Voter(2)));
+
+        Cluster.Model.Git.GitSource source = new() { Url = "https://git.example.org/shop.git", Files = ["compose.yml"] };
+        _scene.Change(t => t.Put(new StackRecord { Id = new(1), Name = "shop", Git = new() { Source = source } }));
+        Assert.IsType<MembershipStep.TransferLeadership>(Next(Voter(1), Voter(2)));
+        Assert.Null(Next(Voter(1), Voter(2) with { IsCaughtUp = false }));
+    }
+
     private MembershipStep? Next(params MembershipEntry[] members) => MembershipPlan.Next(_scene.State, self: 1, members, isRemoved: _ => false);
 
     private NodeId Manager(string name, ulong member)

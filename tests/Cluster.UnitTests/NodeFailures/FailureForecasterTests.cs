@@ -44,6 +44,38 @@ public sealed class FailureForecasterTests
         Assert.Equal("w3 w3", string.Join(' ', web.Targets));
     }
 
+    [Theory]
+    [InlineData(100, true)]
+    [InlineData(600, false)]
+    public void A_task_without_a_reservation_needs_the_memory_that_it_uses(long usedMiB, bool fits)
+    {
+        ServiceId cache = Run("cache", 1, static spec => spec);
+        RecordedMemory memory = new(
+            _scene.State.Nodes.ToDictionary(
+                static node => node.Id,
+                static node => node.Description.Resources.MemoryBytes - (500L << 20)
+            ),
+            new Dictionary<ServiceId, long> { [cache] = usedMiB << 20 }
+        );
+
+        FailureForecast forecast = FailureForecaster.Without(
+            Leader with
+            {
+                Memory = memory,
+            },
+            [_scene.State.FindNodeByName("w1")!],
+            CancellationToken.None
+        );
+
+        ServiceForecast service = Assert.Single(forecast.Services);
+        Assert.Equal(fits, service.Effect == ServiceEffect.Interrupted);
+        Assert.Equal(
+            !fits,
+            string.Concat(service.Reasons)
+                .Contains("uses 600MiB, but node w2 would have 500MiB free", StringComparison.Ordinal)
+        );
+    }
+
     [Fact]
     public void Names_what_stays_behind_and_what_needs_a_registry()
     {

@@ -295,6 +295,22 @@ public sealed class NodeProblemTests
     }
 
     [Fact]
+    public void Pressure_names_its_cause_for_as_long_as_the_node_reports_it()
+    {
+        const string Cause = "a task of service leak was evicted";
+        Report([new(PressureKind.Memory, Cause)]);
+        Assert.Equal(Cause, _scene.Single(ProblemKinds.NodePressure).Reason);
+        Report([]);
+        _scene.AssertAlerts("+node-pressure n3", "-node-pressure n3");
+
+        void Report(ValueList<NodePressure> pressure)
+        {
+            Control.SetNode(Third, node => node with { Description = node.Description with { Pressure = pressure } });
+            _scene.Run(3 * Minute);
+        }
+    }
+
+    [Fact]
     public void High_CPU_usage_counts_after_ten_minutes()
     {
         _scene.Cpu = 0.95;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using Cluster.LabTests.Labs;
 using Cluster.LabTests.Recovery;
 using Xunit;
@@ -114,12 +115,8 @@ public sealed class NodeProtectionTests(ITestOutputHelper output)
     private async Task SurvivesBuildAsync()
     {
         string file = $"FROM lab/web:1\nRUN for i in 1 2 3 4; do yes >/dev/null & done; {Leak}\n";
-        CommandResult build = await _lab.ClusterWithInputAsync(
-            Host,
-            file,
-            ["image", "build", "-t", "greedy:1", "-"],
-            _ct
-        );
+        const string Script = "cd $(mktemp -d) && cat >Dockerfile && cluster image build -t greedy:1 .";
+        CommandResult build = await _lab.ExecuteAsync(Host, ["sh", "-c", Script], Encoding.UTF8.GetBytes(file), _ct);
         output.WriteLine($"--- build\n{build.Output}\n{build.Errors}");
         Assert.NotEqual(0, build.ExitCode);
         Assert.Contains("ran out of memory", build.Errors, StringComparison.Ordinal);

@@ -62,13 +62,7 @@ internal sealed class LiveFeed(ClusterConnection daemon, EventStream events, Use
 
     private async Task<JsonObject> ListAsync(IEnumerable<Service> services, CancellationToken ct) => new()
     {
-        ["viewer"] = new JsonObject
-        {
-            ["name"] = viewer?.Name ?? "root",
-            ["role"] = ObjectJson.Word(viewer?.Role ?? UserRole.Administrator),
-            ["mayChange"] = viewer is not { Role: UserRole.Reader },
-            ["stacks"] = viewer is { IsScoped: true } ? JsonText.Of((await daemon.GetOwnIdentityAsync(ct)).Identity?.Scope?.Stacks ?? []) : null,
-        },
+        ["viewer"] = await DescribeViewerAsync(ct),
         ["node"] = new JsonArray([.. (await daemon.ListNodesAsync(ct)).Select(node => ObjectJson.Of(_health.Take(node.ToModel())))]),
         ["service"] = new JsonArray([.. services.Select(service => ObjectJson.Of(_health.Take(service.ToModel())))]),
 
@@ -84,6 +78,18 @@ internal sealed class LiveFeed(ClusterConnection daemon, EventStream events, Use
             .. (await daemon.ListSecretsAsync(Model.States.SecretKind.Config, ct)).Select(ObjectJson.Of),
         ]),
     };
+
+    private async Task<JsonObject> DescribeViewerAsync(CancellationToken ct)
+    {
+        JsonObject json = new()
+        {
+            ["name"] = viewer?.Name ?? "root",
+            ["role"] = ObjectJson.Word(viewer?.Role ?? UserRole.Administrator),
+            ["mayChange"] = viewer is not { Role: UserRole.Reader },
+        };
+        if (viewer is { IsScoped: true }) json["stacks"] = JsonText.Of((await daemon.GetOwnIdentityAsync(ct)).Identity?.Scope?.Stacks ?? []);
+        return json;
+    }
 
     /// <summary>
     /// Columns are a list of values for each field. That is a third smaller than objects, even compressed.

@@ -170,7 +170,8 @@ internal sealed class NodeFilters
         ClaimedRoom claimed = ClaimedRoom.Of(
             node, Load.Claims.On(node.Id).Where(claim => leaving.All(task => task.Id != claim.Previous.Id)), _isOwn);
         TaskRecord[] live = [.. leaving.Where(static task => task.IsLive())];
-        Resources freed = live.Aggregate(default(Resources), (sum, task) => sum + (view.GetTemplate(task.Template)?.Resources.Reservations ?? default));
+        Resources freed = live.Aggregate(
+            default(Resources), (sum, task) => sum + (view.GetTemplate(task.Template)?.Resources.Reservations ?? default));
         return node.Has(_reservation + claimed.Resources - freed)
             && node.FindLack(_generic, claimed, [.. live.SelectMany(static task => task.Generic)]) < 0
             && FindClaimedPort(claimed) is null

@@ -1,6 +1,5 @@
-// Translation. The English text is the key, and each other language has dictionaries, such as de.js and one de-AREA.js
-// for each larger area. A test finds texts that lack a translation, so the texts in calls of t and tn must be
-// literals in single quotes.
+// Translation. The English text is the key, and each other language has a dictionary, such as de.js. A test finds texts
+// that lack a translation, so the texts in calls of t and tn must be literals in single quotes.
 
 export const languages = {en: 'English', de: 'Deutsch'};
 
@@ -28,11 +27,7 @@ const wanted = [new URLSearchParams(location.search).get('language'), preference
 /** For Intl and toLocaleString. */
 export const language = wanted.map(name => name?.split('-')[0]).find(name => Object.hasOwn(languages, name)) ?? 'en';
 
-const dictionaries =
-  ['-actions', '-alerts', '-identities', '-insight', '-login', '-node-failures', '-route-logs', '-teams', ''];
-const files = language === 'en' ? [] : dictionaries.map(suffix => `./${language}${suffix}.js`);
-const dictionary = new Map((await Promise.all(files.map(file => import(file))))
-  .flatMap(module => Object.entries(module.default)));
+const dictionary = new Map(language === 'en' ? [] : Object.entries((await import(`./${language}.js`)).default));
 const plurals = new Intl.PluralRules(language);
 const numbers = new Intl.NumberFormat(language);
 

@@ -88,7 +88,7 @@ public sealed partial class PageFileTests
     [Fact]
     public void All_files_together_are_small() => Assert.InRange(Files.Values.Sum(PackedSizeOf), 1, 125_000);
 
-    private static bool IsGerman(string file) => file is "de.js" || file.StartsWith("de-", StringComparison.Ordinal);
+    private static bool IsGerman(string file) => file is "de.js";
 
     private static string PlaceholdersOf(string text) =>
         string.Concat(Placeholder().Matches(text).Select(static name => name.Value).Order(StringComparer.Ordinal));

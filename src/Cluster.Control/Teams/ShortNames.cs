@@ -2,8 +2,8 @@ namespace Cluster.Control.Teams;
 
 /// <summary>
 /// Compose gives the service <c>shop_db</c> the alias <c>db</c>, which several stacks on one network may have. A team's
-/// service gets no connections from other stacks by that name while another stack has it: a stack of no team comes
-/// first, and then the one that was there before. Stacks of no team share names, as in Swarm.
+/// service gets no connections from other stacks by that name if a stack outside that team has it: a stack of no team
+/// comes first, and then the one that was there before. Stacks with the same teams share names, as in Swarm.
 /// </summary>
 internal static class ShortNames
 {
@@ -29,30 +29,27 @@ internal static class ShortNames
 
     private static void Settle(WorkingTransaction transaction, ServiceRecord? before, ServiceRecord service)
     {
-        if (IsOfTeam(transaction, service))
-        {
-            IEnumerable<NetworkId> taken =
-                from network in service.Spec.Networks.Select(static one => one.Id)
-                where Has(service, network, ShortNameOf(service))
-                where
-                    before is null
-                    || !Has(before, network, ShortNameOf(service))
-                    || before.PrivateNameOn.Contains(network)
-                where OthersOn(transaction, service, network).Any(other => Offers(other, network, ShortNameOf(service)))
-                select network;
-            transaction.Put(service with { PrivateNameOn = [.. taken] });
-            return;
-        }
-
+        string? name = ShortNameOf(service);
+        ValueList<NetworkId> taken =
+        [
+            .. from network in service.Spec.Networks.Select(static one => one.Id)
+            where Has(service, network, name)
+            where before is null || !Has(before, network, name) || before.PrivateNameOn.Contains(network)
+            where
+                transaction
+                    .ServicesOfNetwork(network)
+                    .Any(other => Offers(other, network, name) && Yields(transaction, service, other))
+            select network,
+        ];
+        transaction.Put(service with { PrivateNameOn = taken });
         foreach (NetworkId network in service.Spec.Networks.Select(static one => one.Id))
         {
             List<ServiceRecord> rivals =
             [
-                .. OthersOn(transaction, service, network)
-                    .Where(other =>
-                        Offers(other, network, ShortNameOf(other)) && Has(service, network, ShortNameOf(other))
-                    )
-                    .Where(other => IsOfTeam(transaction, other)),
+                .. from other in transaction.ServicesOfNetwork(network)
+                where Offers(other, network, ShortNameOf(other)) && Has(service, network, ShortNameOf(other))
+                where Yields(transaction, other, service) && !Yields(transaction, service, other)
+                select other,
             ];
             rivals.ForEach(rival => transaction.Put(rival with { PrivateNameOn = [.. rival.PrivateNameOn, network] }));
         }
@@ -60,16 +57,15 @@ internal static class ShortNames
 
     private static string? StackOf(ServiceRecord service) => service.Spec.Labels.Get(StackRecord.Label);
 
-    private static bool IsOfTeam(StoreView view, ServiceRecord service) =>
-        StackOf(service) is { } stack && view.Teams.Any(team => team.Scope.Covers(stack));
+    /// <summary>Whether a team has the one service and not the other.</summary>
+    private static bool Yields(StoreView view, ServiceRecord service, ServiceRecord other) =>
+        StackOf(service) is { } stack
+        && view.Teams.Any(team => team.Scope.Covers(stack) && !team.Scope.Covers(StackOf(other) ?? ""));
 
     private static string? ShortNameOf(ServiceRecord service) =>
         StackOf(service) is { } stack && service.Spec.Name.StartsWith($"{stack}_", StringComparison.Ordinal)
             ? service.Spec.Name[(stack.Length + 1)..]
             : null;
-
-    private static IEnumerable<ServiceRecord> OthersOn(StoreView view, ServiceRecord service, NetworkId network) =>
-        view.ServicesOfNetwork(network).Where(other => !other.Removing && StackOf(other) != StackOf(service));
 
     private static bool Has(ServiceRecord service, NetworkId network, string? name) =>
         name is not null
@@ -82,7 +78,8 @@ internal static class ShortNames
 
     /// <summary>Whether other stacks find the service by the name.</summary>
     private static bool Offers(ServiceRecord service, NetworkId network, string? name) =>
-        Has(service, network, name)
+        !service.Removing
+        && Has(service, network, name)
         && !(
             service.PrivateNameOn.Contains(network)
             && string.Equals(name, ShortNameOf(service), StringComparison.OrdinalIgnoreCase)

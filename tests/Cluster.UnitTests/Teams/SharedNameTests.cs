@@ -26,6 +26,7 @@ public sealed class SharedNameTests
     [InlineData("blog shop", "shop_db")]
     [InlineData("shop blog", "blog_db")]
     [InlineData("shop blog infra", "blog_db shop_db")]
+    [InlineData("shop-blue shop-green", "")]
     [InlineData("infra tools", "")]
     public void A_short_name_stays_with_a_stack_of_no_team_or_else_with_the_first(string stacks, string withPrivateName)
     {

@@ -12,7 +12,12 @@ public static class TeamQuotas
     public static ClusterError? Check(WorkingTransaction transaction)
     {
         TeamRecord[] limited = [.. transaction.Teams.Where(static team => team.Quota != default)];
-        if (limited.Length == 0)
+
+        // A rollback with data was checked when it began. Refusing its last step would leave the stack stopped.
+        if (
+            limited.Length == 0
+            || transaction.Changes.Any(static one => one.Before is StackRecord { DataRollback: not null })
+        )
         {
             return null;
         }

@@ -37,9 +37,11 @@ internal sealed class DataRollbacks(ManagerEventLoop control, NodeVolumeCalls no
             return await CheckAsync(view, Plan(), caller, ct);
         }
 
-        if (!aborts && !caller.SeesAll && stack.Revision.Number == request.CurrentRevision)
+        bool isLimited =
+            !caller.SeesAll || view.Teams.Any(team => team.Quota != default && team.Scope.Covers(stack.Name));
+        if (!aborts && isLimited && stack.Revision.Number == request.CurrentRevision)
         {
-            // The last step runs after this call, and so without the check of what a scoped caller's commands write.
+            // The last step runs after this call, and so without the checks of scopes and quotas.
             StackRecord planned = Plan().Stack;
             WorkingTransaction trial = new(view, view.Time);
             new DataRollbackCommands(trial, stack, "", ids).RestoreSpecs(planned.DataRollback!.Target).OrThrow();

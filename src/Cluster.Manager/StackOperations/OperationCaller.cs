@@ -23,7 +23,7 @@ internal sealed record OperationCaller(string Actor, ScopedCall? Scope = null)
         }
     }
 
-    /// <exception cref="RpcException">The transaction has written something outside the caller's scope.</exception>
+    /// <exception cref="RpcException">The transaction has written something outside the caller's scope, or exceeds a quota.</exception>
     public void RequireAccess(Store.WorkingTransaction trial)
     {
         if ((Scope?.CheckChanges(trial) ?? Control.Teams.TeamQuotas.Check(trial)) is { } denied)

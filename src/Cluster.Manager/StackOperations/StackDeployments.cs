@@ -39,6 +39,11 @@ internal sealed class StackDeployments(ManagerEventLoop control, NodeVolumeCalls
             return SnapshotPlan.Unchanged;
         }
 
+        if (Control.Teams.TeamQuotas.Check(trial) is { } excess)
+        {
+            throw excess.ToRpcException();
+        }
+
         // The file of a clone names the volumes of its source. The trial has those that it really mounts.
         ServiceRecord[] planned = [.. StackMembers.ServicesOf(trial, name).Where(static service => !service.Removing)];
         StackVolumes found = StackVolumes.Of(view, await nodes.ListAsync(view, ct), name, planned);

@@ -118,9 +118,9 @@ public sealed class MembershipPlanTests
     [Fact]
     public void A_drained_leader_hands_over_only_if_it_would_build_and_another_can_lead()
     {
-        _scene.RaiseTo(FeatureLevels.Fourth);
         _scene.Drain(Manager("m1", 1));
         Manager("m2", 2);
+        _scene.RaiseTo(FeatureLevels.Fourth);
         Assert.Null(Next(Voter(1), Voter(2)));
 
         Cluster.Model.Git.GitSource source = new() { Url = "https://git.example.org/shop.git", Files = ["compose.yml"] };

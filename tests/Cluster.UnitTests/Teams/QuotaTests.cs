@@ -1,8 +1,12 @@
 using Cluster.Control.Teams;
 using Cluster.Model.Identities;
+using Cluster.Model.Objects;
 using Cluster.Model.Specs;
+using Cluster.Model.StackSnapshots;
 using Cluster.Model.States;
 using Cluster.Model.Volumes;
+using Cluster.Store;
+using Cluster.UnitTests.Model;
 using Xunit;
 using static Cluster.UnitTests.Teams.TeamScene;
 
@@ -108,6 +112,22 @@ public sealed class QuotaTests
         _scene.Do(Update("shop_web", static spec => spec.WithImage("lab/web:2")));
         _scene.Do(Update("shop_web", static spec => spec with { Replicas = 7 }));
         _scene.Refusal(Update("shop_web", static spec => spec with { Replicas = 8 }));
+    }
+
+    [Fact]
+    public void The_last_step_of_a_rollback_with_data_is_not_refused()
+    {
+        _scene.AddTeam("shop", "tasks=2");
+        _scene.Do(_scene.Create(SpecOf("shop", "db")));
+        StackRecord stack = _scene.State.FindStackByName("shop")!;
+        _scene.Control.Change(t => t.Put(stack with { DataRollback = new RandomModel(1).Next<DataRollback>() }));
+
+        WorkingTransaction last = new(_scene.State, _scene.Control.Now);
+        ServiceRecord db = last.FindServiceByName("shop_db")!;
+        last.Put(db with { Spec = db.Spec with { Replicas = 3 } });
+        Assert.NotNull(TeamQuotas.Check(last));
+        last.Put(stack);
+        Assert.Null(TeamQuotas.Check(last));
     }
 
     [Theory]

@@ -39,8 +39,9 @@ public static class CloneCommands
         StackRecord stack = created.Value;
         Savepoint before = transaction.Mark();
         Result<ClonePlan> trial = Deploy(transaction, stack, request.Content, ids, isTrial: true);
+        ClusterError? refusal = trial.Error ?? Teams.TeamQuotas.Check(transaction);
         transaction.RollbackTo(before);
-        if ((trial.Error ?? CloneChecks.OptionsAreUsed(stack.CloneInfo!, trial.Value.Services)) is { } error)
+        if ((refusal ?? CloneChecks.OptionsAreUsed(stack.CloneInfo!, trial.Value.Services)) is { } error)
         {
             return error;
         }

@@ -5,7 +5,7 @@ using Cluster.Model.Validation;
 namespace Cluster.Control.Teams;
 
 /// <summary>
-/// Adds up the most that the services and volumes in a team's stacks may take, by their specs. A range of replicas
+/// Adds up the most that the services and volumes in a team's stacks may take. A range of replicas
 /// counts with its maximum, so that scaling never meets the quota.
 /// </summary>
 public sealed class TeamUse
@@ -37,11 +37,18 @@ public sealed class TeamUse
         TeamUse use = new();
         int nodes = Math.Max(1, view.CountOf(Table.Nodes));
         Dictionary<string, (long Bytes, long Mounts)> named = new(StringComparer.Ordinal);
-        foreach (ServiceSpec spec in services.Where(static one => !one.Removing).Select(static one => one.Spec))
+        foreach (ServiceRecord service in services.Where(one => Covers(TeamRights.StackOf(view, one.Spec))))
         {
-            if (Covers(TeamRights.StackOf(view, spec)))
+            foreach ((Resources limits, long count) in ServiceShare.SlotsOf(view, service, nodes))
             {
-                use.Add(spec, TasksOf(spec, nodes), named);
+                use.Add(QuotaKind.Tasks, 1, count);
+                use.Add(QuotaKind.Cpus, limits.NanoCpus, count);
+                use.Add(QuotaKind.Memory, limits.MemoryBytes, count);
+            }
+
+            if (!service.Removing)
+            {
+                use.Add(service.Spec, ServiceShare.TasksOf(service, nodes), named);
             }
         }
 
@@ -59,31 +66,20 @@ public sealed class TeamUse
         return use;
     }
 
-    private static long TasksOf(ServiceSpec spec, int nodes) =>
-        spec switch
-        {
-            _ when spec.Mode.IsGlobal() => nodes,
-            { Mode: ServiceMode.ReplicatedJob, MaxConcurrent: > 0 } => Math.Min(spec.MaxConcurrent, spec.Replicas),
-            _ => Math.Max(spec.Replicas, spec.Scaling?.Max ?? 0),
-        };
-
+    /// <summary>Adds the volumes of a service, and notes the limits that it lacks.</summary>
     private void Add(ServiceSpec spec, long tasks, Dictionary<string, (long Bytes, long Mounts)> named)
     {
-        (Resources limits, Resources reserved) = (spec.Resources.Limits, spec.Resources.Reservations);
-        Add(QuotaKind.Tasks, 1, tasks);
-        Add(QuotaKind.Cpus, Math.Max(limits.NanoCpus, reserved.NanoCpus), tasks);
-        Add(QuotaKind.Memory, Math.Max(limits.MemoryBytes, reserved.MemoryBytes), tasks);
+        Resources limits = spec.Resources.Limits;
         NoteUnlimited(QuotaKind.Cpus, spec, limits.NanoCpus == 0 ? tasks : 0);
         NoteUnlimited(QuotaKind.Memory, spec, limits.MemoryBytes == 0 ? tasks : 0);
 
         // A one-off task mounts the volumes of its service.
         IEnumerable<Mount> mounts = spec.Container.OneOff is null ? spec.Container.Mounts : [];
-        foreach (
-            Mount mount in mounts.Where(static one => one is { Type: MountType.Volume, ReadOnly: false, Storage: null })
-        )
+        foreach (Mount mount in mounts.Where(static one => one is { Type: MountType.Volume, Storage: null }))
         {
+            // A read-only mount needs no size, but one that it has applies to the writers too.
             long bytes = SizeLimit.Of(mount.VolumeLabels);
-            NoteUnlimited(QuotaKind.Volumes, spec, bytes == 0 ? tasks : 0);
+            NoteUnlimited(QuotaKind.Volumes, spec, bytes == 0 && !mount.ReadOnly ? tasks : 0);
             if (mount.Source.Length == 0 || mount.Source.Contains(TextRules.Placeholder, StringComparison.Ordinal))
             {
                 Add(QuotaKind.Volumes, bytes, tasks);

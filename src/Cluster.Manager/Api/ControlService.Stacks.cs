@@ -58,6 +58,7 @@ internal sealed partial class ControlService
         StoreSnapshot view = await control.ReadForUserAsync(ct);
         WorkingTransaction transaction = new(view, view.Time);
         StackDeployment plan = order.Apply(transaction, ids).OrThrow();
+        if (Control.Teams.TeamQuotas.Check(transaction) is { } excess) throw excess.ToRpcException();
         SnapshotPlan saved = takesSnapshot ? await Operations.Deployments.PlanAsync(view, order, caller, ct) : SnapshotPlan.None;
         Model.Objects.Revision after = RevisionHistory.Present(transaction, plan.Stack);
         StackRecord? stack = view.FindStackByName(order.Spec.Name);

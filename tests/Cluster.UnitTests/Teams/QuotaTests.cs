@@ -114,6 +114,56 @@ public sealed class QuotaTests
         _scene.Refusal(Update("shop_web", static spec => spec with { Replicas = 8 }));
     }
 
+    [Theory]
+    [InlineData(UpdateFailureAction.Pause, 40)]
+    [InlineData(UpdateFailureAction.Rollback, 64)]
+    public void A_smaller_limit_frees_only_what_cannot_come_back(UpdateFailureAction action, long heldMiB)
+    {
+        Run("memory=64m", SpecOf("shop", "web", 2) with { Resources = Limited(32) });
+
+        UpdatePolicy slow = new() { Delay = TimeSpan.FromHours(1), FailureAction = action };
+        _scene.Do(Update("shop_web", spec => spec with { Resources = Limited(8), Update = slow }));
+        _scene.Control.AgentsObey();
+
+        Assert.Equal(heldMiB * MiB, Use.MemoryBytes);
+        _scene.Refusal(_scene.Create(SpecOf("shop", "more") with { Resources = Limited(48) }));
+        _scene.Control.Advance(slow.Delay + TimeSpan.FromSeconds(1));
+        _scene.Control.AgentsObey();
+        _scene.Control.Advance(slow.Monitor + slow.Delay);
+        _scene.Do(_scene.Create(SpecOf("shop", "more") with { Resources = Limited(48) }));
+
+        static ResourceRequirements Limited(long mebibytes) => new() { Limits = new(0, mebibytes * MiB) };
+    }
+
+    [Fact]
+    public void The_running_tasks_of_a_job_count_after_its_concurrency_was_lowered()
+    {
+        Run("tasks=3", SpecOf("shop", "render", 3) with { Mode = ServiceMode.ReplicatedJob, MaxConcurrent = 3 });
+        _scene.Do(Update("shop_render", static spec => spec with { MaxConcurrent = 1 }));
+        Assert.Equal(3, Use.Tasks);
+    }
+
+    [Theory]
+    [InlineData(10, 0)]
+    [InlineData(3600, 3)]
+    public void Stopping_tasks_count_if_they_may_take_long(int graceSeconds, int held)
+    {
+        ServiceSpec web = SpecOf("shop", "web", 3);
+        Run(
+            "tasks=3",
+            web with
+            {
+                Container = web.Container with { StopGracePeriod = TimeSpan.FromSeconds(graceSeconds) },
+            }
+        );
+
+        _scene.Do(Update("shop_web", static spec => spec with { Replicas = 0 }));
+
+        Assert.Equal(held, Use.Tasks);
+        _scene.Control.AgentsObey();
+        Assert.Equal(0, Use.Tasks);
+    }
+
     [Fact]
     public void The_last_step_of_a_rollback_with_data_is_not_refused()
     {
@@ -140,6 +190,14 @@ public sealed class QuotaTests
         Assert.Contains(words, default(TeamResources).With(text).Error!.Message, StringComparison.Ordinal);
 
     private TeamResources Use => TeamUse.Of(_scene.State, _scene.State.GetTeam("shop")!).Total;
+
+    private void Run(string quota, ServiceSpec spec)
+    {
+        _scene.Control.AddNode();
+        _scene.AddTeam("shop", quota);
+        _scene.Do(_scene.Create(spec));
+        _scene.Control.AgentsObey();
+    }
 
     private static ServiceSpec Mounting(string name, string volume, string? size)
     {

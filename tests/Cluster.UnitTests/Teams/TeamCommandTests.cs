@@ -51,8 +51,22 @@ public sealed class TeamCommandTests : LoginScene
             "this change needs 4 in all"
         );
 
+        AssertRefused(await RootAsync(["stack", "deploy", "--dry-run", "-c", "-", "shop"], Stack), "needs 4 in all");
         Assert.Empty(await AdminAsync("service ls --quiet"));
         Assert.DoesNotContain("shop", $"{await Daemon.Control.ListNetworksAsync(new())}", StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_clone_over_the_quota_is_refused_before_it_exists()
+    {
+        await AdminAsync("auth team create shop --stack shop* --quota tasks=2");
+        const string Stack = "services: {web: {image: 'lab/web:1', deploy: {replicas: 2}}}";
+        Assert.Equal(0, (await RootAsync(["stack", "deploy", "--detach", "-c", "-", "shop"], Stack)).ExitCode);
+
+        AssertRefused(await RootAsync(["stack", "clone", "--dry-run", "shop", "shop-pr1"]), "quota tasks=2");
+        AssertRefused(await RootAsync(["stack", "clone", "shop", "shop-pr1"]), "quota tasks=2");
+
+        Assert.Equal("shop", await AdminAsync("stack ls --format {{.Name}}"));
     }
 
     [Theory]

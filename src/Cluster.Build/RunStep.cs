@@ -69,7 +69,7 @@ internal sealed class RunStep(
                 HealthCheck = new HealthCheck { Test = ["NONE"] },
                 Mounts = made.Mounts.Concat(SharedMemoryOf(build.Request)).ToValueList(),
                 Hosts = build.Request.Hosts,
-                Labels = RequestScope.IsFenced ? labels.With(ContainerPlan.FencedLabel, "true") : labels,
+                Labels = RequestScope.IsFirewalled ? labels.With(ContainerPlan.FirewalledLabel, "true") : labels,
                 OomScoreAdj = ContainerSpec.ExpendableOomScore,
             },
             Resources = new ResourceRequirements { Cgroup = new CgroupLimits { CpuShares = CpuShares } },

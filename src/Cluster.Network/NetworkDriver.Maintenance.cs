@@ -126,7 +126,7 @@ public sealed partial class NetworkDriver
     {
         string[] own = [
             .. _bridge.RulesOf(_attached.Keys, _internal.Count > 0), .. _mesh.Tables, .. _listeners.Tables, .. _tunnels.Tables,
-            .. _encryption.Tables, .. _traffic.Tables, .. HasFencedTasks ? (string[])[FenceRules.Name] : []];
+            .. _encryption.Tables, .. _traffic.Tables, .. HasFirewalledTasks ? (string[])[TeamFirewallRules.Name] : []];
         return own.Length == 0 ? null : own.Except(_bridge.Rules).FirstOrDefault();
     }
 

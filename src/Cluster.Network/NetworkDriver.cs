@@ -34,7 +34,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
     private readonly Nameservers _nameservers;
     private readonly ServiceDiscovery _naming;
     private readonly ListenerWatch _listeners;
-    private readonly AppliedRules _fence = new();
+    private readonly AppliedRules _firewall = new();
     private readonly AppliedRules _tunnels = new();
     private readonly WireGuardKeys _keys;
     private readonly WireGuardTunnel _encryption;
@@ -172,7 +172,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         await _bridges.ApplyAsync(_local = NetworkTable.Empty, null, ct);
         _mesh.Remove();
         _bridge.Remove();
-        _fence.Forget();
+        _firewall.Forget();
         _firewalls.FollowDocker(_bridge.Rules, []);
         ApplyListeners();
         GuardTunnels();
@@ -202,7 +202,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         RestoreForwarding();
         await RemoveOthersAsync(wanted.Where(request => request.Mode != NetworkMode.Host).Select(request => request.TaskId).ToHashSet());
         await RestoreLockedAsync(wanted, ct);
-        RemoveUnusedFence();
+        RemoveUnusedFirewall();
     }
 
     private async Task RestoreLockedAsync(IReadOnlyCollection<NetworkRequest> wanted, CancellationToken ct)
@@ -213,7 +213,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         _mesh.Forget();
         _listeners.Forget();
         _tunnels.Forget();
-        _fence.Forget();
+        _firewall.Forget();
         _encryption.Forget();
         _traffic.Forget();
         GuardTunnels();
@@ -226,7 +226,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
     private async Task ApplyLockedAsync(CancellationToken ct)
     {
         if (!_table.Networks.IsEmpty) GuardTunnels(); // before there is one
-        if (HasFencedTasks) ApplyFence();
+        if (HasFirewalledTasks) ApplyFirewall();
         await Steps.DoAllAsync(
             [
                 () => EncryptAsync(ct), ConnectProbesAsync, () => _overlays.ApplyAsync(_table, FindUnderlay(), ct), () => _naming.ApplyAsync(_table),
@@ -267,7 +267,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         CheckSubnets(overlay);
         if (isNew) CheckEncryption(request);
         RestoreForwarding();
-        if (request.IsFenced) ApplyFence();
+        if (request.IsFirewalled) ApplyFirewall();
         (IPAddress address, IPAddress node) = _bridge.Plug(request, isInternal, inside, taskNamespace);
         if (overlay.Any(own => IsEncrypted(own.NetworkId))) await EncryptAsync(ct);
         foreach (AttachedAddress own in overlay)
@@ -302,7 +302,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         await _bridges.UnplugAsync(taskId);
         _bridge.Unplug(taskId);
         _namespaces.Remove(taskId.ToString());
-        if (request is { IsFenced: true }) RemoveUnusedFence();
+        if (request is { IsFirewalled: true }) RemoveUnusedFirewall();
     }
 
     private async Task RemoveOthersAsync(HashSet<TaskId> wanted)
@@ -364,19 +364,19 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         if (_isTold) _tunnels.Apply(_table.Networks.IsEmpty ? TunnelRules.Removal : TunnelRules.Render(_options.TunnelPort, _table));
     }
 
-    private bool HasFencedTasks => _attached.Values.Any(static request => request.IsFenced);
+    private bool HasFirewalledTasks => _attached.Values.Any(static request => request.IsFirewalled);
 
     /// <summary>Until the table of nodes arrives, the rules that an earlier process has left know them better.</summary>
-    private void ApplyFence()
+    private void ApplyFirewall()
     {
-        if (_isTold || !_bridge.Rules.Contains(FenceRules.Name)) _fence.Apply(FenceRules.Render(_table));
+        if (_isTold || !_bridge.Rules.Contains(TeamFirewallRules.Name)) _firewall.Apply(TeamFirewallRules.Render(_table));
     }
 
-    private void RemoveUnusedFence()
+    private void RemoveUnusedFirewall()
     {
-        if (HasFencedTasks || !_bridge.Rules.Contains(FenceRules.Name)) return;
-        _fence.Forget();
-        _fence.Apply(FenceRules.Removal);
+        if (HasFirewalledTasks || !_bridge.Rules.Contains(TeamFirewallRules.Name)) return;
+        _firewall.Forget();
+        _firewall.Apply(TeamFirewallRules.Removal);
     }
 
     /// <summary>Called only when the first port is published, because probing for IPVS may load its module.</summary>

@@ -13,7 +13,7 @@ public sealed record NetworkRequest(TaskId TaskId, NetworkMode Mode, ValueList<H
     public ValueList<LocalPort> BoundPorts { get; init; } = [];
 
     /// <summary>Whether the task must not reach the nodes' own ports or link-local addresses.</summary>
-    public bool IsFenced { get; init; }
+    public bool IsFirewalled { get; init; }
 
     /// <summary>All ports of this node that are forwarded to the task.</summary>
     public IEnumerable<LocalPort> Ports =>

@@ -8,8 +8,8 @@ public sealed record ContainerPlan
     /// <summary>The label of a build step's container. Its value names what is being built.</summary>
     public const string BuildLabel = "cluster.build-of";
 
-    /// <summary>The label of a build step's container that runs for a fenced team.</summary>
-    public const string FencedLabel = "cluster.build-fenced";
+    /// <summary>The label of a build step's container that runs for a firewalled team.</summary>
+    public const string FirewalledLabel = "cluster.build-firewalled";
 
     public required TaskId TaskId { get; init; }
 

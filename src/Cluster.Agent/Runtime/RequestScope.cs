@@ -17,8 +17,8 @@ public static class RequestScope
     /// <summary>Whether the work must stay away from the node and its private networks.</summary>
     public static bool DeniesHost => Gate.Value is { AllowsHost: false };
 
-    /// <inheritdoc cref="IImageGate.IsFenced"/>
-    public static bool IsFenced => Gate.Value is { IsFenced: true };
+    /// <inheritdoc cref="IImageGate.IsFirewalled"/>
+    public static bool IsFirewalled => Gate.Value is { IsFirewalled: true };
 
     /// <summary>Applies the limits of the call's caller until the calling method returns.</summary>
     public static void Use(ServerCallContext context) =>

@@ -56,7 +56,7 @@ public sealed record StandaloneContainer(TaskId Id, StandaloneSpec Spec, string 
     {
         BoundPorts = Spec.Ports.Where(static port => !port.Address.IsNone).ToValueList(),
         Nameservers = Spec.Container.Dns.Servers,
-        IsFenced = Spec.Container.Labels.Get(ContainerPlan.FencedLabel) is not null,
+        IsFirewalled = Spec.Container.Labels.Get(ContainerPlan.FirewalledLabel) is not null,
     };
 
     internal ContainerNeeds Needs => new(Id, [Image, .. MountedOf(MountType.Image)], [.. MountedOf(MountType.Volume)]);

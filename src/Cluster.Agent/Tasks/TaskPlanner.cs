@@ -47,7 +47,7 @@ internal static class TaskPlanner
         new(task.TaskId, task.Template.Network, task.HostPorts, task.Addresses)
         {
             Nameservers = task.Template.Container.Dns.Servers,
-            IsFenced = task.IsFenced,
+            IsFirewalled = task.IsFirewalled,
         };
 
     /// <summary>Returns the defaults if the assignment is no longer known (null).</summary>

@@ -107,7 +107,7 @@ public static class AssignmentCodec
             RestartsIfUnhealthy = model.RestartsIfUnhealthy,
             Restart = model.Restart?.ToProto(),
             UsedAttempts = model.UsedAttempts,
-            Fenced = model.IsFenced,
+            Firewalled = model.IsFirewalled,
         };
         if (!model.ServiceLabels.Items.IsEmpty) proto.ServiceLabels.Add(model.ServiceLabels.Items);
         foreach (HostPort port in model.HostPorts) proto.HostPorts.Add(port.ToProto());
@@ -139,7 +139,7 @@ public static class AssignmentCodec
             RestartsIfUnhealthy = proto.RestartsIfUnhealthy,
             Restart = proto.Restart?.ToModel(),
             UsedAttempts = proto.UsedAttempts,
-            IsFenced = proto.Fenced,
+            IsFirewalled = proto.Firewalled,
             CsiMounts = FieldReader.List(proto.CsiMounts, "csi_mounts", CsiCodec.ToModel),
         };
     }

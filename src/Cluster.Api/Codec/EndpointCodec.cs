@@ -11,7 +11,7 @@ internal static class EndpointCodec
         Encryption = model.Encryption.ToProto(),
         Down = model.IsDown,
         AnswersProbes = model.AnswersProbes,
-        HasFences = model.HasFences,
+        HasFirewalls = model.HasFirewalls,
     };
 
     public static NodeEndpoint ToModel(this V1.NodeEndpoint proto, NodeId id) => new(id, FieldReader.OptionalAddress(proto.Address, "address"))
@@ -21,7 +21,7 @@ internal static class EndpointCodec
         Encryption = proto.Encryption.ToModel("encryption"),
         IsDown = proto.Down,
         AnswersProbes = proto.AnswersProbes,
-        HasFences = proto.HasFences,
+        HasFirewalls = proto.HasFirewalls,
     };
 
     public static V1.NetworkAssignment ToProto(this NetworkAssignment model) => new()

@@ -16,7 +16,7 @@ public interface IImageGate
     bool AllowsHost { get; }
 
     /// <summary>Whether the caller's build steps are kept from the nodes' own ports and from link-local addresses.</summary>
-    bool IsFenced { get; }
+    bool IsFirewalled { get; }
 
     /// <summary>Returns why the caller may not read an image, or null.</summary>
     /// <param name="logins">The caller's own registry logins.</param>

@@ -28,6 +28,7 @@ internal sealed class NodeFilters
     private readonly int _maxReplicasPerNode;
     private readonly bool _isGlobal;
     private readonly bool _needsThirdLevel;
+    private readonly bool _isFirewalled;
     private readonly bool _isAllEncrypted;
     private readonly Func<SlotClaim, bool> _isOwn;
 
@@ -50,6 +51,7 @@ internal sealed class NodeFilters
         _maxReplicasPerNode = service.Spec.Placement.MaxReplicasPerNode;
         _isGlobal = service.Spec.Mode is ServiceMode.Global or ServiceMode.GlobalJob;
         _needsThirdLevel = template.Container.NeedsThirdLevelAgent();
+        _isFirewalled = Teams.TeamRights.IsFirewalled(view, service.Spec);
         _isAllEncrypted = view.Cluster is { NeedsWireGuard: true };
         _isOwn = claim => claim.Heir.ServiceId == service.Id && claim.Heir.Template == template.Id && (slot == 0 || claim.Heir.Slot == slot)
             && SchedulerLoop.IsPending(claim.Heir);
@@ -289,7 +291,7 @@ internal sealed class NodeFilters
 
     private bool IsTooOld(NodeRecord node) => (_needsThirdLevel && !node.Description.RunsThirdLevelTasks)
         || (node.Description.FeatureLevel < FeatureLevels.Fourth
-            && (_container.NeedsFourthLevel() || _resources.NeedsFourthLevel() || BackupJobs.NeedsEngine(_container)));
+            && (_isFirewalled || _container.NeedsFourthLevel() || _resources.NeedsFourthLevel() || BackupJobs.NeedsEngine(_container)));
 
     /// <summary>
     /// Returns a privilege that the task needs and the node does not allow, or null if there is none.

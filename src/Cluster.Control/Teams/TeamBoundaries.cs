@@ -34,7 +34,7 @@ public static class TeamBoundaries
         [
             .. view.Stacks.Select(static stack => stack.Name).Where(team.Scope.Covers).Order(StringComparer.Ordinal),
         ];
-        if (hasNewStacks && team.IsFenced && stacks.Length > 0)
+        if (hasNewStacks && team.IsFirewalled && stacks.Length > 0)
         {
             string more = stacks.Length > MaxNamedStacks ? $" and {stacks.Length - MaxNamedStacks} more" : "";
             yield return "the containers of these stacks cannot reach the nodes' own ports or link-local addresses, unless you "

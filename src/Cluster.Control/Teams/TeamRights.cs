@@ -34,17 +34,17 @@ public static class TeamRights
     }
 
     /// <summary>Members can run commands in all containers of their stacks, so it does not matter who has deployed one.</summary>
-    public static bool IsFenced(StoreView view, ServiceSpec spec) =>
+    public static bool IsFirewalled(StoreView view, ServiceSpec spec) =>
         view.CountOf(Table.Teams) > 0
         && StackOf(view, spec) is { } stack
-        && view.SharedTeams.Any(team => team.IsFenced && team.Scope.Covers(stack));
+        && view.SharedTeams.Any(team => team.IsFirewalled && team.Scope.Covers(stack));
 
-    /// <summary>Whether the builds of somebody who is in these teams are fenced.</summary>
-    public static bool AreFenced(StoreView view, ValueList<string> teams) =>
-        teams.Any(name => view.GetTeam(name) is { IsFenced: true });
+    /// <summary>Whether the builds of somebody who is in these teams are firewalled.</summary>
+    public static bool AreFirewalled(StoreView view, ValueList<string> teams) =>
+        teams.Any(name => view.GetTeam(name) is { IsFirewalled: true });
 
-    /// <summary>Whether the change may put tasks behind a fence, or release them.</summary>
-    public static bool MovesFence(Change change) => change.Row is TeamRecord { IsPersonal: false };
+    /// <summary>Whether the change may put tasks behind a firewall, or release them.</summary>
+    public static bool MovesFirewall(Change change) => change.Row is TeamRecord { IsPersonal: false };
 
     /// <summary>Checks the rights that an identity, a login rule or a link is to get.</summary>
     public static ClusterError? CheckAssignment(StoreView view, AccessScope? own, ValueList<string> teams)

@@ -55,7 +55,7 @@ internal sealed class ScopeGate(
             context.CancellationToken
         )
         {
-            IsFenced = TeamRights.AreFenced(control.Committed.Current, caller.Teams),
+            IsFirewalled = TeamRights.AreFirewalled(control.Committed.Current, caller.Teams),
         };
         if (rule.DeniedBecause is { } because)
         {

@@ -59,7 +59,7 @@ internal sealed class ScopedCall(
 
     public bool AllowsHost => View.AllowsHost;
 
-    public bool IsFenced { get; init; }
+    public bool IsFirewalled { get; init; }
 
     public async Task<object> AnswerAsync(object request, Func<Task<object>> handle)
     {

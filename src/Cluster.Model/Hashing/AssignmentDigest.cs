@@ -37,7 +37,7 @@ public static class AssignmentDigest
         if (!assignment.Addresses.IsEmpty) Add(hash, assignment.Addresses);
         if (!assignment.Generic.IsEmpty) hash.Add(assignment.Generic);
         if (assignment.RestartsIfUnhealthy) hash.Add("restarts if unhealthy");
-        if (assignment.IsFenced) hash.Add("fenced");
+        if (assignment.IsFirewalled) hash.Add("firewalled");
         if (assignment.UsedAttempts != 0) hash.Add($"used attempts {assignment.UsedAttempts}");
         if (assignment.Restart is { } restart)
         {
@@ -124,7 +124,7 @@ public static class AssignmentDigest
         if (node.Encryption != Encryption.EncryptionStage.Off) hash.Add((long)node.Encryption);
         if (node.IsDown) hash.Add("down");
         if (node.AnswersProbes) hash.Add("answers probes");
-        if (node.HasFences) hash.Add("has fences");
+        if (node.HasFirewalls) hash.Add("has firewalls");
         return Finish(hash);
     }
 

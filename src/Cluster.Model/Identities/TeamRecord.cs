@@ -25,7 +25,7 @@ public sealed record TeamRecord
     public bool IsPersonal => PersonalTo.Length > 0;
 
     /// <summary>Whether its containers and builds are kept from the nodes' own ports and from link-local addresses.</summary>
-    public bool IsFenced => !IsPersonal && !Scope.Allows(GrantKind.NodeAccess);
+    public bool IsFirewalled => !IsPersonal && !Scope.Allows(GrantKind.NodeAccess);
 }
 
 [SuppressMessage("Design", "CA1036", Justification = "Only the store orders keys.")]

@@ -44,8 +44,8 @@ public sealed record NodeEndpoint(NodeId Id, NetworkAddress Address)
     /// <summary>Whether the node's version answers path probes. The silence of an older one means nothing.</summary>
     public bool AnswersProbes { get; init; }
 
-    /// <summary>Whether the cluster has a fenced team, so that every node needs this address. It is the same for all nodes.</summary>
-    public bool HasFences { get; init; }
+    /// <summary>Whether the cluster has a firewalled team, so that every node needs this address. It is the same for all nodes.</summary>
+    public bool HasFirewalls { get; init; }
 }
 
 /// <summary>Describes how a service is reached on a node's networks and through the routing mesh.</summary>

@@ -29,8 +29,8 @@ public sealed record TaskAssignment
 
     public ValueList<AttachedAddress> Addresses { get; init; } = [];
 
-    /// <summary>See <see cref="Identities.TeamRecord.IsFenced"/>.</summary>
-    public bool IsFenced { get; init; }
+    /// <summary>See <see cref="Identities.TeamRecord.IsFirewalled"/>.</summary>
+    public bool IsFirewalled { get; init; }
 
     public ValueList<GenericResource> Generic { get; init; } = [];
 

@@ -23,9 +23,9 @@ internal static class EndpointRules
     /// <param name="ipv6">The IPv6 subnet. None drops all IPv6 traffic.</param>
     /// <param name="isInternal">Whether the task may only reply over this veth pair; see
     /// <see cref="InternalRules"/>.</param>
-    /// <param name="isFenced">See <see cref="FenceRules"/>.</param>
+    /// <param name="isFirewalled">See <see cref="TeamFirewallRules"/>.</param>
     public static string Render(
-        TaskDevice device, IPAddress? gateway, Model.Addresses.Subnet ipv6, bool isInternal = false, bool isFenced = false)
+        TaskDevice device, IPAddress? gateway, Model.Addresses.Subnet ipv6, bool isInternal = false, bool isFirewalled = false)
     {
         string name = TaskDevice.NameOf(device.TaskId), answers = name + Answers, own = Ipv4Subnet.HardwareAddressText(device.Address);
         string packetsTo = gateway is null ? "" : $" ether daddr {Ipv4Subnet.HardwareAddressText(gateway)}";
@@ -35,7 +35,7 @@ internal static class EndpointRules
         NftText.Elements(text, "set", name + Ports, DeadBackendRules.SetOfPorts, []);
         NftText.Chain(text, answers, "", DeadBackendRules.Rules(name + Ports));
         NftText.Chain(text, name, $"type filter hook ingress device \"{name}\" priority 0; policy accept;", [
-            .. isInternal ? (string[])[InternalRules.SetMark] : isFenced ? [FenceRules.SetMark] : [],
+            .. isInternal ? (string[])[InternalRules.SetMark] : isFirewalled ? [TeamFirewallRules.SetMark] : [],
             DeadBackendRules.Jump(answers),
             $"ether saddr {own}{packetsTo} ip saddr {device.Address} accept",
             $"ether saddr {own}{questionsTo} arp saddr ether {own} arp saddr ip {device.Address} accept",

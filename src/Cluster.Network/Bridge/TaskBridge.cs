@@ -101,7 +101,7 @@ internal sealed class TaskBridge
         inside.SetRoute(peer, RouteSettings.Default(gateway));
         if (hasIpv6) inside.SetRoute(peer, RouteSettings.Default(Ipv6.AddressOf(gateway)));
         if (isInternal) Nftables.Apply(InternalRules.Render());
-        Nftables.Apply(EndpointRules.Render(device, gateway, Ipv6, isInternal, request.IsFenced));
+        Nftables.Apply(EndpointRules.Render(device, gateway, Ipv6, isInternal, request.IsFirewalled));
         _forwards.Set(subnet, address, request.Ports);
         SwitchOnForwarding();
         return (address, gateway);

@@ -16,7 +16,7 @@ internal sealed record BridgeRuleset(string Bridge, MeshBypass Uncaught, int Tun
     public const string Table = "cluster_nat";
 
     public static string Removal =>
-        string.Concat(IpVersion.Known.Select(ip => ip.Remove(Table))) + InternalRules.Removal + FenceRules.Removal;
+        string.Concat(IpVersion.Known.Select(ip => ip.Remove(Table))) + InternalRules.Removal + TeamFirewallRules.Removal;
 
     /// <param name="subnet">The bridge's subnet. The forwards' addresses must have the same IP version.</param>
     /// <param name="forwards">The host ports.</param>

@@ -1,4 +1,3 @@
-using System.Text;
 using Cluster.Network.Rules;
 
 namespace Cluster.Network.Forwarding;
@@ -37,19 +36,13 @@ internal static class InternalRules
         Nftables.DeleteChain("inet", Table, UnprefixedChain);
     }
 
-    /// <summary>If the table exists, only its rules are replaced, so that no packet slips through in between.</summary>
     public static string Render()
     {
         const string hook = "type filter hook prerouting priority mangle; policy accept;";
-        StringBuilder text = new();
-        NftText.Line(text, $"table {Name} {{");
-        NftText.Chain(text, Chain, hook, []);
-        NftText.Line(text, $"}}\nflush chain {Name} {Chain}\ntable {Name} {{");
-        NftText.Chain(text, Chain, hook, [
+        return NftText.ReplaceRules(Name, Chain, hook, [
             $"meta mark != {Mark} accept",
             "ct direction reply meta mark set 0 accept",
             "icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } meta mark set 0 accept", // no connection goes without
             "reject with icmpx type admin-prohibited"]);
-        return text.Append("}\n").ToString();
     }
 }

@@ -97,6 +97,17 @@ internal static class NftText
         return tables;
     }
 
+    /// <summary>Makes a table with one chain. If that exists, only its rules are replaced, so that no packet slips through.</summary>
+    public static string ReplaceRules(string table, string chain, string hook, string[] rules)
+    {
+        StringBuilder text = new();
+        Line(text, $"table {table} {{");
+        Chain(text, chain, hook, []);
+        Line(text, $"}}\nflush chain {table} {chain}\ntable {table} {{");
+        Chain(text, chain, hook, rules);
+        return text.Append("}\n").ToString();
+    }
+
     public static void Line(StringBuilder text, string line) => text.Append(line).Append('\n');
 
     /// <summary>The chains and sets of a veth pair begin with its name, which has a prefix of its own.</summary>

@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 
 namespace Cluster.LabTests.Scopes;
 
-/// <summary>Stored teams on real nodes: their fence, their quotas, their names and their Git sources.</summary>
+/// <summary>Stored teams on real nodes: their firewall, their quotas, their names and their Git sources.</summary>
 [Collection(ClientLabCollection.Name)]
 public sealed class TeamTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
@@ -39,7 +39,7 @@ public sealed class TeamTests(SmallLabFixture fixture, ITestOutputHelper output)
             await _lab.AnswersAsync("m1", PublishedPort, _ct);
             await ReachesAsync([$"{manager} {PublishedPort}", $"{Lab.AddressOf("w1")} {PublishedPort}"], isOpen: true);
             await ReachesAsync(closed, isOpen: false);
-            string rules = (await _lab.ExecuteAsync("w1", ["nft", "list", "table", "inet", "cluster_fence"], _ct))
+            string rules = (await _lab.ExecuteAsync("w1", ["nft", "list", "table", "inet", "cluster_teams"], _ct))
                 .OrThrow()
                 .Output;
             Assert.Contains("ip daddr 169.254.0.0/16 reject", rules, StringComparison.Ordinal);

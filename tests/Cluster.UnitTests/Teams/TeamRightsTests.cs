@@ -16,7 +16,7 @@ public sealed class TeamRightsTests
     private TeamScene _scene = new();
 
     [Fact]
-    public void Earlier_scopes_become_personal_teams_with_the_same_rights_and_no_fence()
+    public void Earlier_scopes_become_personal_teams_with_the_same_rights_and_no_firewall()
     {
         _scene = new(FeatureLevels.Third);
         IdentityRecord gone = _scene.LogIn("bob", "blog");
@@ -36,7 +36,7 @@ public sealed class TeamRightsTests
 
         Assert.Equal(["user.ann", "user.ann.2", "user.bob"], _scene.State.Teams.Select(static team => team.Name));
         Assert.Equal([OfShop, OfShop, "stack:wiki, secret:smtp"], ann.Select(_scene.RightsOf));
-        Assert.DoesNotContain(_scene.State.Teams, static team => team.IsFenced);
+        Assert.DoesNotContain(_scene.State.Teams, static team => team.IsFirewalled);
         _scene.Control.Advance(TimeSpan.FromHours(2));
         Assert.Equal(OfShop, RightsOf("shop"));
         Assert.Contains("has expired", RightsOf("blog"), StringComparison.Ordinal);

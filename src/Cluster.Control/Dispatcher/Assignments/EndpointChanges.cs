@@ -26,7 +26,7 @@ internal sealed class EndpointChanges(StoreView view)
             foreach (TaskRecord task in view.Services.SelectMany(service => EndpointItems.TasksOfSet(view, service))) Add(task);
         switch (change.Row)
         {
-            case not null when Teams.TeamRights.MovesFence(change):
+            case not null when Teams.TeamRights.MovesFirewall(change):
             case ClusterRecord cluster when cluster.Encryption != ((change.Before as ClusterRecord)?.Encryption ?? default):
                 foreach (NodeRecord node in view.Nodes) Nodes[AssignmentKey.Of(node.Id)] = EndpointItems.Of(view, node.Id);
                 break;

@@ -111,7 +111,7 @@ internal sealed class EndpointDirectory
 
     /// <summary>Then even a node without networks needs all nodes, to set up and test its tunnel.</summary>
     private static bool AreForEverybody(ItemGroup nodes) =>
-        nodes.Items is [{ Content: NodeEndpoint { Encryption: not EncryptionStage.Off } or NodeEndpoint { HasFences: true } }, ..];
+        nodes.Items is [{ Content: NodeEndpoint { Encryption: not EncryptionStage.Off } or NodeEndpoint { HasFirewalls: true } }, ..];
 
     private static bool IsIngress(AssignmentKey network) => network.Id == NetworkRecord.IngressId.Value;
 

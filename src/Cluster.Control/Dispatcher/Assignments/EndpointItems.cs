@@ -29,7 +29,7 @@ internal static class EndpointItems
             Encryption = view.Cluster?.Encryption ?? EncryptionStage.Off,
             IsDown = view.Cluster is { Encryption: not EncryptionStage.Off } && node.Status.State == NodeState.Down,
             AnswersProbes = node.Description.FeatureLevel >= FeatureLevels.Fourth,
-            HasFences = view.SharedTeams.Any(static team => team.IsFenced),
+            HasFirewalls = view.SharedTeams.Any(static team => team.IsFirewalled),
         })
         : null;
 

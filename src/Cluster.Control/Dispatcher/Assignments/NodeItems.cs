@@ -99,7 +99,7 @@ internal sealed record NodeItems(ItemGroup Items, ValueList<NetworkId> Networks,
             case { Row: RestartHistory { Key: var slot } }:
                 nodes.UnionWith(view.TasksOfSlot(slot.ServiceId, slot.Slot).Select(static task => task.NodeId).Where(static id => !id.IsNone));
                 break;
-            case { Table: Table.Teams } when Teams.TeamRights.MovesFence(change):
+            case { Table: Table.Teams } when Teams.TeamRights.MovesFirewall(change):
             case { Before: ServiceRecord former } when view.SharedTeams.Any() && LeavesStack(former, change.After as ServiceRecord):
             case { Before: ClusterRecord before, After: ClusterRecord after } when before.FeatureLevel != after.FeatureLevel:
                 nodes.UnionWith(view.Nodes.Select(static node => node.Id));
@@ -135,7 +135,7 @@ internal sealed record NodeItems(ItemGroup Items, ValueList<NetworkId> Networks,
             ? item
             : AssignmentItem.Of(task);
 
-    /// <summary>This decides on the fence of the service's tasks, and on that of its one-off tasks on any node.</summary>
+    /// <summary>This decides on the firewall of the service's tasks, and on that of its one-off tasks on any node.</summary>
     private static bool LeavesStack(ServiceRecord before, ServiceRecord? after) =>
         before.Spec.Labels.Get(StackRecord.Label) != after?.Spec.Labels.Get(StackRecord.Label);
 
@@ -171,7 +171,7 @@ internal sealed record NodeItems(ItemGroup Items, ValueList<NetworkId> Networks,
             ObservedState = task.Status.State,
             HostPorts = task.HostPorts,
             Addresses = task.Addresses,
-            IsFenced = Teams.TeamRights.IsFenced(view, service.Spec),
+            IsFirewalled = Teams.TeamRights.IsFirewalled(view, service.Spec),
             Generic = task.Generic,
             Volumes = task.Volumes,
             RestartsIfUnhealthy = task.UnhealthyAction == UnhealthyAction.Restart,

@@ -1,4 +1,3 @@
-using System.Text;
 using Cluster.Agent.Networking;
 using Cluster.Model.Addresses;
 using Cluster.Network.Rules;
@@ -6,16 +5,16 @@ using Cluster.Network.Rules;
 namespace Cluster.Network.Forwarding;
 
 /// <summary>
-/// Rules for the tasks of fenced teams. Of the nodes they reach only the ports that the cluster publishes on all of them,
+/// Rules for the tasks of firewalled teams. Of the nodes they reach only the ports that the cluster publishes on all of them,
 /// and of link-local addresses, where clouds serve their credentials, only name servers. Their packets are marked as they
 /// leave the task's veth pair, as for <see cref="InternalRules"/>. Pure.
 /// </summary>
-internal static class FenceRules
+internal static class TeamFirewallRules
 {
     public const string Removal = $"table {Name}\ndelete table {Name}\n";
 
     /// <summary>The table's name as <see cref="Nftables.Tables()"/> returns it.</summary>
-    public const string Name = "inet cluster_fence";
+    public const string Name = "inet cluster_teams";
 
     /// <summary>The statement for the rules of a veth pair.</summary>
     public const string SetMark = $"meta mark set {Mark}";
@@ -27,7 +26,6 @@ internal static class FenceRules
 
     private const string Refuse = "reject with icmpx type admin-prohibited";
 
-    /// <summary>If the table exists, only its rules are replaced, so that no packet slips through in between.</summary>
     public static string Render(NetworkTable table)
     {
         // This runs before addresses are translated, so it sees the destination that the task has chosen.
@@ -59,12 +57,7 @@ internal static class FenceRules
                 $"{(same.Key ? "ip" : "ip6")} daddr {{ {string.Join(", ", same)} }} {Refuse}"
             ),
         ];
-        StringBuilder text = new();
-        NftText.Line(text, $"table {Name} {{");
-        NftText.Chain(text, Chain, hook, []);
-        NftText.Line(text, $"}}\nflush chain {Name} {Chain}\ntable {Name} {{");
-        NftText.Chain(text, Chain, hook, rules);
-        return text.Append("}\n").ToString();
+        return NftText.ReplaceRules(Name, Chain, hook, rules);
     }
 
     private static IEnumerable<(PortProtocol Protocol, int Port)> PublishedPortsOf(NetworkTable table) =>

@@ -45,12 +45,12 @@ internal static class DeploySection
 
     /// <summary>
     /// Adds a label with the image as written in the file. An exported file already gives the name from before the
-    /// image was pinned.
+    /// image was pinned, or got its default tag.
     /// </summary>
     private static Labels Mark(Labels labels, string image)
     {
         bool isSaid = labels.Get(StackNames.ImageLabel) is { } said && ImageReference.Parse(said) is { IsOk: true, Value: { Digest: null } former }
-            && image.StartsWith(former.Familiar + "@", StringComparison.Ordinal);
+            && (image == former.Familiar || image.StartsWith(former.Familiar + "@", StringComparison.Ordinal));
         return isSaid ? labels : labels.With(StackNames.ImageLabel, image);
     }
 

@@ -151,6 +151,16 @@ public sealed class ComposeWriterTests
     }
 
     [Fact]
+    public void Gives_the_same_stack_when_a_built_image_has_got_its_default_tag()
+    {
+        StackSpec stack = _directory.Stack("services: {web: {image: shop-web}}");
+        Dictionary<string, PinnedImage> built = new(StringComparer.Ordinal) { ["shop-web"] = new("shop-web:latest", []) };
+        StackSpec running = stack with { Services = [stack.Services[0].WithImages(built)] };
+
+        Assert.Equal(running, _directory.Stack(ComposeWriter.Write(running)));
+    }
+
+    [Fact]
     public void Says_no_more_than_is_needed() => Assert.Equal(
         "networks:\n  default: {}\nservices:\n  web:\n    image: a\n    networks:\n      default: {}\n",
         ComposeWriter.Write(_directory.Stack(Plain)));

@@ -71,7 +71,7 @@ internal static class AlertsPage
             ["id"] = receiver.Id.ToString(),
             ["name"] = receiver.Name,
             ["type"] = receiver.Spec.TypeName,
-            ["settings"] = AlertWords.SettingsOf(receiver.Spec),
+            ["settings"] = AlertWords.SettingsOf(receiver),
             ["state"] = AlertWords.StateOf(receiver),
             ["firing"] = listed.Firing,
             ["pending"] = listed.Pending,

@@ -41,6 +41,10 @@ public abstract partial class StoreView
 
     public TeamRecord? GetTeam(string name) => Rows(TeamRows.Kind).Get(new TeamKey(name));
 
+    public IEnumerable<NameOwner> NameOwners => Rows(NameOwnerRows.Kind).All;
+
+    public bool HasNameOwners => CountOf(Table.NameOwners) > 0;
+
     public NameOwner? GetNameOwner(GrantKind kind, string name) =>
         Rows(NameOwnerRows.Kind).Get(OwnedName.Of(kind, name));
 

@@ -59,6 +59,7 @@ public static class AlertCodec
             Meta = FieldReader.OrDefault(proto.Meta, "meta", MetaCodec.ToModel, default),
             Spec = FieldReader.Required<V1.AlertReceiverSpec, ReceiverSpec>(proto.Spec, "spec", ToModel),
             IsPaused = proto.Paused,
+            Teams = [.. proto.Teams],
             Status = FieldReader.OrDefault(proto.Status, "status", ReadStatus, new DeliveryStatus()),
         };
 
@@ -107,6 +108,7 @@ public static class AlertCodec
             Meta = model.Meta.ToProto(),
             Spec = model.Spec.ToProto(),
             Paused = model.IsPaused,
+            Teams = { model.Teams },
             Status = WriteStatus(model.Status),
         };
 

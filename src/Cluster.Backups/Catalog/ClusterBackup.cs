@@ -19,7 +19,7 @@ internal sealed class ClusterBackup
     public const string Series = "cluster";
 
     public const string IdTag = "backup=";
-    public const string ClusterTag = "cluster=";
+    public const string ClusterTag = Model.Backups.TeamShare.ClusterTag;
 
     /// <summary>Has the <see cref="SavedVolume.Id"/> of a place that has no identity.</summary>
     public const string PlaceTag = "place=";

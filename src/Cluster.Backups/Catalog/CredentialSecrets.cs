@@ -10,6 +10,9 @@ internal sealed class CredentialSecrets(DaemonConnection daemon)
     /// <summary>The name for each id.</summary>
     private readonly Dictionary<string, string> _created = [];
 
+    /// <summary>Begins the names of the secrets for credentials. Those of a team must be in one of its stacks.</summary>
+    public string Prefix { get; set; } = "";
+
     /// <param name="name">The secret's name, which must be free.</param>
     /// <param name="content">The credential.</param>
     /// <param name="label">A label for the secret, or null.</param>
@@ -37,7 +40,7 @@ internal sealed class CredentialSecrets(DaemonConnection daemon)
     /// <summary>Creates a secret with a new name, and returns that.</summary>
     public async Task<string> CreateAsync(Credential credential, byte[] content, CancellationToken ct)
     {
-        string name = $"backup-{credential.File}-{daemon.NewName()[^6..]}";
+        string name = $"{Prefix}backup-{credential.File}-{daemon.NewName()[^6..]}";
         await CreateAsync(name, content, label: null, ct);
         return name;
     }

@@ -127,6 +127,7 @@ internal sealed class DrillRun(DaemonConnection daemon, CliContext context, Serv
             {
                 await context.Output.WriteLineAsync($"  failed: {error}");
                 errors.Add($"{group.Name}: {error}");
+                NoteFailure(group, error);
             }
         }
 
@@ -138,6 +139,15 @@ internal sealed class DrillRun(DaemonConnection daemon, CliContext context, Serv
         if (checkedCount == 0)
         {
             throw new CliException("nothing was verified: there is no volume to restore, and no service to start");
+        }
+    }
+
+    private void NoteFailure(DrillGroup group, string error)
+    {
+        IEnumerable<string?> stacks = group.Services.Select(static one => one.Spec.Labels.Get(StackRecord.Label));
+        foreach (string stack in stacks.OfType<string>())
+        {
+            Result = Result with { StackErrors = Result.StackErrors.With(stack, error) };
         }
     }
 

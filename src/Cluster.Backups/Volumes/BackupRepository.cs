@@ -25,6 +25,12 @@ internal sealed record BackupRepository(string Address, string Secret, string S3
     /// <summary>The name of the secret with the public keys of the SFTP server, or empty.</summary>
     public string HostKeySecret { get; init; } = "";
 
+    /// <summary>Null unless a member of a team asks for the jobs.</summary>
+    public TeamAccess? Team { get; init; }
+
+    /// <summary>Whether a team uses the cluster's repository, whose mount and credentials the managers add to each job.</summary>
+    public bool IsShared { get; init; }
+
     /// <summary>The same path is another directory on each node.</summary>
     public bool IsDirectory => Address.StartsWith('/');
 
@@ -50,15 +56,7 @@ internal sealed record BackupRepository(string Address, string Secret, string S3
     /// <summary>A job that saves a snapshot of the volume, wherever that is, and then forgets old backups.</summary>
     public ServiceSpec Backup(string name, string volume, BackupSettings settings)
     {
-        Mount snapshot = new()
-        {
-            Type = MountType.Volume,
-            Source = volume,
-            Target = BackupJobLayout.Data,
-            ReadOnly = true,
-            IsExternal = true,
-            Subpath = VolumeSnapshotNames.Subpath,
-        };
+        Mount snapshot = BackupJobs.SnapshotOf(volume);
         if (settings.ViewPath is { } view)
         {
             snapshot = new Mount
@@ -79,7 +77,7 @@ internal sealed record BackupRepository(string Address, string Secret, string S3
 
         return job with
         {
-            Labels = Labels.From([new(VolumeLabel, volume), new(AddressLabel, Address)]),
+            Labels = job.Labels.With(VolumeLabel, volume).With(AddressLabel, Address),
             Container = job.Container with { Env = [.. variables] },
         };
     }
@@ -114,16 +112,19 @@ internal sealed record BackupRepository(string Address, string Secret, string S3
         [
             $"{BackupJobLayout.LocationVariable}={(IsMounted ? BackupJobLayout.Repository : Address)}",
             BackupJobLayout.PasswordSetting,
-            "RESTIC_CACHE_DIR=/tmp/cache",
+            BackupJobLayout.CacheSetting,
             BackupJobs.TimeoutSetting(timeout),
             $"{BackupJobLayout.AddressVariable}={Address}",
         ];
-        if (IsSftp)
+        string? ssh = IsSftp ? SftpAddress.Parse(Address).SshCommand : null;
+
+        // Only the scripts for older nodes need the variable, and a team may not choose a command.
+        if (ssh is not null && Team is null)
         {
-            variables.Add($"{BackupJobLayout.SftpVariable}={SftpAddress.Parse(Address).SshCommand}");
+            variables.Add($"{BackupJobLayout.SftpVariable}={ssh}");
         }
 
-        return new ServiceSpec
+        ServiceSpec job = new()
         {
             Name = name,
             Mode = ServiceMode.ReplicatedJob,
@@ -133,11 +134,12 @@ internal sealed record BackupRepository(string Address, string Secret, string S3
                 Image = Image,
                 Args = [.. arguments],
                 Env = [.. variables],
-                Mounts = IsMounted ? [.. mounts, RepositoryMount()] : [.. mounts],
-                Secrets = Secrets(),
+                Mounts = IsMounted && !IsShared ? [.. mounts, RepositoryMount()] : [.. mounts],
+                Secrets = IsShared ? [] : Secrets(),
                 StopGracePeriod = BackupJobs.StopGracePeriod,
             },
         };
+        return Team?.Mark(job, IsShared) ?? job;
     }
 
     /// <summary>Returns the name of the secret that a job gets as this file, or an empty string.</summary>

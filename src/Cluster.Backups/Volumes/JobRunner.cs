@@ -113,7 +113,8 @@ internal sealed class JobRunner(DaemonConnection daemon, CliContext context)
 
     private async Task<ServiceSpec> FitAsync(ServiceSpec job, CancellationToken ct)
     {
-        if (!BackupJobs.NeedsEngine(job.Container))
+        // A team's job runs only the engine, and waits for a node that has it.
+        if (!BackupJobs.NeedsEngine(job.Container) || job.Labels.Get(Model.Backups.BackupLabels.Stack) is not null)
         {
             return job;
         }

@@ -90,23 +90,8 @@ internal sealed partial class RepositoryClient(DaemonConnection daemon, CliConte
         StagedRestore staged = await StagedRestore.BeginAsync(node, volume, backup, context.Time, ct);
         try
         {
-            Mount[] mounts =
-            [
-                new()
-                {
-                    Type = MountType.Bind,
-                    Source = staged.Stage.Path,
-                    Target = BackupJobLayout.Data,
-                },
-                new()
-                {
-                    Type = MountType.Bind,
-                    Source = staged.Stage.LeasePath,
-                    Target = BackupJobLayout.LeaseDirectory,
-                    ReadOnly = true,
-                },
-            ];
-            await staged.WhileKeptAsync(kept => RunRestoreAsync(backup, node, mounts, progress, kept), ct);
+            ServiceSpec job = staged.WithDirectories(RestoreJob(backup, node, []));
+            await staged.WhileKeptAsync(kept => _jobs.RunOnceAsync(job, progress, kept), ct);
             return staged;
         }
         catch
@@ -128,7 +113,7 @@ internal sealed partial class RepositoryClient(DaemonConnection daemon, CliConte
         };
         try
         {
-            await RunRestoreAsync(backup, node, [target], progress: null, ct);
+            await _jobs.RunOnceAsync(RestoreJob(backup, node, [target]), progress: null, ct);
         }
         catch
         {
@@ -139,13 +124,7 @@ internal sealed partial class RepositoryClient(DaemonConnection daemon, CliConte
         }
     }
 
-    private Task<string> RunRestoreAsync(
-        VolumeBackup backup,
-        VolumeNode node,
-        Mount[] mounts,
-        Action<long>? progress,
-        CancellationToken ct
-    )
+    private ServiceSpec RestoreJob(VolumeBackup backup, VolumeNode node, Mount[] mounts)
     {
         string name = _jobs.TemporaryName("restore");
         ServiceSpec job = repository.EngineJob(
@@ -155,7 +134,7 @@ internal sealed partial class RepositoryClient(DaemonConnection daemon, CliConte
             mounts,
             timeout: TimeSpan.Zero
         );
-        return _jobs.RunOnceAsync(JobRunner.On(job, node.Found.NodeId), progress, ct);
+        return JobRunner.On(job, node.Found.NodeId);
     }
 
     [GeneratedRegex("^snapshot ([0-9a-f]+) saved", RegexOptions.Multiline)]

@@ -28,7 +28,7 @@ internal sealed class RepositoryCreation(DaemonConnection daemon, CliContext con
     /// <exception cref="CliException">The job has failed.</exception>
     public async Task<string> RunAsync(ServiceSpec job, CancellationToken ct)
     {
-        if (repository.IsMounted)
+        if (repository.IsMounted || repository.IsShared)
         {
             return await _jobs.RunOnceAsync(job, progress: null, ct);
         }
@@ -88,5 +88,7 @@ internal sealed class RepositoryCreation(DaemonConnection daemon, CliContext con
     private async Task<Service?> FindJobAsync(CancellationToken ct) =>
         (await daemon.ListServicesAsync(ct))
             .Select(static one => one.Service)
-            .FirstOrDefault(static service => service.Spec.Name == JobName && !service.Removing);
+            .FirstOrDefault(service =>
+                service.Spec.Name == (repository.Team?.NameOf(JobName) ?? JobName) && !service.Removing
+            );
 }

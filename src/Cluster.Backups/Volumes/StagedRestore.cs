@@ -1,6 +1,10 @@
 using Cluster.Api.V1;
 using Cluster.Client.Volumes;
+using Cluster.Model.Backups;
 using Cluster.Model.Volumes;
+using Mount = Cluster.Model.Specs.Mount;
+using MountType = Cluster.Model.States.MountType;
+using ServiceSpec = Cluster.Model.Specs.ServiceSpec;
 
 namespace Cluster.Backups.Volumes;
 
@@ -57,6 +61,29 @@ internal sealed class StagedRestore : IAsyncDisposable
             await call.DisposeAsync();
             throw;
         }
+    }
+
+    /// <summary>Gives a job the directory that it is to fill, and that of the lease.</summary>
+    public ServiceSpec WithDirectories(ServiceSpec job)
+    {
+        Model.Specs.ContainerSpec container = job.Container;
+        if (Stage.Label.Length > 0)
+        {
+            return job with
+            {
+                Container = container with { Labels = container.Labels.With(BackupLabels.Stage, Stage.Label) },
+            };
+        }
+
+        // A node below feature level 4 would ignore the label.
+        Mount data = new()
+        {
+            Type = MountType.Bind,
+            Source = Stage.Path,
+            Target = BackupJobLayout.Data,
+        };
+        Mount lease = data with { Source = Stage.LeasePath, Target = BackupJobLayout.LeaseDirectory, ReadOnly = true };
+        return job with { Container = container with { Mounts = [data, lease, .. container.Mounts] } };
     }
 
     /// <summary>Runs work that fills the directory, and stops it if the node gives the directory up.</summary>

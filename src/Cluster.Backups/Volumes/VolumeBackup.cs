@@ -21,12 +21,25 @@ internal sealed record VolumeBackup(string Id, string Volume, DateTimeOffset Tak
     public ClusterTime Time => ClusterTime.FromUtc(DateTimeOffset.FromUnixTimeSeconds(TakenAt.ToUnixTimeSeconds()));
 
     /// <summary>Reads the output of <c>restic snapshots --json</c>, and returns the oldest backup first.</summary>
-    public static IReadOnlyList<VolumeBackup> ParseList(string json)
+    public static IReadOnlyList<VolumeBackup> ParseList(string json) =>
+        [.. ReadList(json).Select(static one => one.Backup).OrderBy(static backup => backup.TakenAt)];
+
+    /// <summary>Returns that output with only the backups that a team may read.</summary>
+    public static string FilterList(string json, Model.Backups.TeamShare share)
+    {
+        IEnumerable<string> included =
+            from one in ReadList(json)
+            where one.Backup.IsOfVolume && share.Includes(one.Backup.Volume, one.Backup.Tags)
+            select one.Json.ToJsonString();
+        return $"[{string.Join(',', included)}]\n";
+    }
+
+    private static (JsonNode Json, VolumeBackup Backup)[] ReadList(string json)
     {
         try
         {
             JsonArray backups = JsonNode.Parse(json)?.AsArray() ?? [];
-            return [.. backups.OfType<JsonNode>().Select(Parse).OrderBy(static backup => backup.TakenAt)];
+            return [.. backups.OfType<JsonNode>().Select(static node => (node, Parse(node)))];
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException or FormatException)
         {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Cluster.Backups.Catalog;
+using Cluster.Model.Backups;
 using Cluster.Model.Volumes;
 
 namespace Cluster.Backups.Volumes;
@@ -13,6 +14,9 @@ namespace Cluster.Backups.Volumes;
 internal sealed class VolumeJob(CliContext context, string root)
 {
     private bool MustExist => context.Environment(BackupJobLayout.MustExistVariable) is { Length: > 0 };
+
+    /// <summary>Null for a job that may read the whole repository.</summary>
+    private TeamShare? Share => context.Environment(TeamShare.Variable) is { } value ? TeamShare.Parse(value) : null;
 
     /// <param name="words">One of <see cref="BackupActions"/>, and its arguments.</param>
     /// <param name="ct">Stops restic, and removes its lock.</param>
@@ -61,7 +65,7 @@ internal sealed class VolumeJob(CliContext context, string root)
             [BackupActions.Check, BackupActions.WriteMark, var mark] => CheckAndMarkAsync(repository, mark, ct),
             [BackupActions.Check, BackupActions.ExpectMark, var mark] => CheckSharedAsync(repository, mark, ct),
             [BackupActions.List, .. var filters] => ListAsync(repository, filters, ct),
-            [BackupActions.Restore, var id] => new LeasedRestore(context, root).RunAsync(repository, id, ct),
+            [BackupActions.Restore, var id] => RestoreAsync(repository, id, ct),
             _ => throw new CliException(
                 $"this node does not know the backup job '{string.Join(' ', words)}': upgrade it"
             ),
@@ -127,7 +131,22 @@ internal sealed class VolumeJob(CliContext context, string root)
     private async Task ListAsync(LocalRepository repository, string[] filters, CancellationToken ct)
     {
         await repository.RequireAsync(ct);
-        await context.RawOutput.WriteAsync(await repository.ListAsJsonAsync(filters, ct));
+        string json = await repository.ListAsJsonAsync(filters, ct);
+        await context.RawOutput.WriteAsync(Share is { } share ? VolumeBackup.FilterList(json, share) : json);
+    }
+
+    private async Task RestoreAsync(LocalRepository repository, string id, CancellationToken ct)
+    {
+        if (Share is { } share)
+        {
+            string json = VolumeBackup.FilterList(await repository.ListAsJsonAsync(filters: [], ct), share);
+            if (VolumeBackup.ParseList(json).All(backup => backup.Id != id))
+            {
+                throw new CliException($"{id} is not a backup of volume {share.Volume}");
+            }
+        }
+
+        await new LeasedRestore(context, root).RunAsync(repository, id, ct);
     }
 
     private string MarkPath() => $"{root}{BackupJobLayout.Repository}/{BackupJobLayout.MarkFile}";

@@ -88,7 +88,7 @@ internal sealed class AlertListCommand : CliCommand
             ["ID"] = receiver.Name,
             ["Name"] = receiver.Name,
             ["Type"] = receiver.Spec.TypeName,
-            ["Settings"] = AlertWords.SettingsOf(receiver.Spec),
+            ["Settings"] = AlertWords.SettingsOf(receiver),
             ["State"] = AlertWords.StateOf(receiver),
             ["Firing"] = listed.Firing,
             ["Pending"] = listed.Pending,

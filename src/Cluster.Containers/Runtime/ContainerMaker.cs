@@ -105,7 +105,8 @@ internal sealed partial class ContainerMaker(
             BindSource.MakeMissing(plan.Container.Mounts.Concat(plan.SharedMounts), plan.ExpectedVolumes);
             MountPlan mounts = MountPlan.Of(plan, image);
             Backups.CliMounts cli = new(paths.Run, AppContext.BaseDirectory);
-            mounts = mounts with { Mounts = [.. mounts.Mounts, .. cli.Make(plan.Container, MakeTaskDirectory)] };
+            OciMount[] stage = Backups.StageMounts.Of(plan.Container, paths.Volumes);
+            mounts = mounts with { Mounts = [.. mounts.Mounts, .. stage, .. cli.Make(plan.Container, MakeTaskDirectory)] };
             BindSource.CheckShared(plan.Container.Mounts.Concat(plan.SharedMounts));
             return mounts with { Filled = [.. mounts.Filled.Where(static volume => VolumeStore.IsEmpty(volume.Directory))] };
         }, CancellationToken.None);

@@ -23,7 +23,7 @@ internal sealed class AlertLoop : IControlLoop
     {
         switch (change)
         {
-            case { Table: Table.Problems or Table.AlertSilences }:
+            case { Table: Table.Problems or Table.AlertSilences or Table.Teams }:
                 _planned.Clear();
                 break;
             case { Table: Table.AlertReceivers, Row: ReceiverRecord receiver }:

@@ -1,3 +1,4 @@
+using Cluster.Control.Teams;
 using Cluster.Model.Alerts;
 
 namespace Cluster.Control.Alerts;
@@ -21,11 +22,20 @@ internal sealed class AlertPlan
     private readonly ProblemGroups _problems;
     private readonly ClusterTime _now;
 
+    /// <summary>Null unless the receiver is a team's.</summary>
+    private readonly Func<string, bool>? _isOfTeam;
+
     public AlertPlan(StoreView view, ReceiverRecord receiver, ProblemGroups problems, ClusterTime now)
     {
         _receiver = receiver;
         _problems = problems;
         _now = now;
+        if (!receiver.Teams.IsEmpty)
+        {
+            Model.Identities.AccessScope scope = TeamRights.ScopeOf(view, receiver.Teams);
+            _isOfTeam = stack => stack.Length > 0 && scope.Reaches(view, stack);
+        }
+
         foreach (AlertRecord record in view.AlertsOf(receiver.Id))
         {
             _records[record.Key.ProblemId] = record;
@@ -171,6 +181,19 @@ internal sealed class AlertPlan
             return null;
         }
 
+        // A team sees no problem outside its stacks, so one of its own stands in for the cause.
+        if (_isOfTeam?.Invoke(cause.Stack) == false)
+        {
+            AlertContent first = consequences.OrderByDescending(static one => one.IsCritical).First();
+            return ProblemGroups.WithRelated(
+                first with
+                {
+                    ProblemId = cause.ProblemId,
+                },
+                [.. consequences.Where(one => one != first)]
+            );
+        }
+
         bool isCritical = cause.IsCritical || Array.Exists(consequences, static one => one.IsCritical);
         return ProblemGroups.WithRelated(cause with { IsCritical = isCritical }, consequences);
     }
@@ -183,7 +206,8 @@ internal sealed class AlertPlan
         IsInStacks(problem) && (problem.IsCritical || !_receiver.Spec.IsCriticalOnly);
 
     private bool IsInStacks(AlertContent problem) =>
-        _receiver.Spec.Stacks.IsEmpty || _receiver.Spec.Stacks.Contains(problem.Stack);
+        (_receiver.Spec.Stacks.IsEmpty || _receiver.Spec.Stacks.Contains(problem.Stack))
+        && _isOfTeam?.Invoke(problem.Stack) != false;
 
     private AlertRecord NewRecord(string problemId) => new() { Key = new(_receiver.Id, problemId) };
 

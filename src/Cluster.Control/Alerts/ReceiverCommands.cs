@@ -17,8 +17,9 @@ public static class ReceiverCommands
     public static readonly RequestKind<ReceiverId> RemoveRequest = AddRequest with { Operation = "alert.remove" };
     public static readonly RequestKind<ReceiverId> ResumeRequest = AddRequest with { Operation = "alert.resume" };
 
-    public static Result<ReceiverRecord> Find(StoreView view, string name) =>
-        view.FindReceiverByName(name) is { } receiver
+    /// <param name="teams">Here and below: those of the caller, or null for a caller without a scope.</param>
+    public static Result<ReceiverRecord> Find(StoreView view, string name, ValueList<string>? teams = null) =>
+        view.FindReceiverByName(name) is { } receiver && TeamReceivers.IsOf(receiver, teams)
             ? receiver
             : ClusterError.NotFound(
                 $"there is no receiver '{TextRules.Truncate(name, TextRules.MaxObjectName)}': 'cluster alert ls' lists them"
@@ -28,7 +29,8 @@ public static class ReceiverCommands
         WorkingTransaction transaction,
         ReceiverSpec spec,
         bool replaces,
-        IIdSource ids
+        IIdSource ids,
+        ValueList<string>? teams = null
     )
     {
         if (transaction.Cluster is not { FeatureLevel: >= FeatureLevels.Third })
@@ -41,17 +43,31 @@ public static class ReceiverCommands
             return error;
         }
 
+        Result<ValueList<string>> owners = teams is { } own
+            ? TeamReceivers.OwnersOf(transaction, spec, own)
+            : (ValueList<string>)[];
+        if (owners.Error is { } refusal)
+        {
+            return refusal;
+        }
+
         if (transaction.FindReceiverByName(spec.Name) is { } known)
         {
+            if (!TeamReceivers.IsOf(known, teams))
+            {
+                return ClusterError.AlreadyExists($"name: receiver {spec.Name} is not the team's: choose another name");
+            }
+
+            // The receiver of a team gains nothing when an administrator replaces it.
             return replaces
-                ? Replace(transaction, known, spec)
+                ? Replace(transaction, teams is null ? known : known with { Teams = owners.Value }, spec)
                 : new ClusterError(
                     ErrorKind.AlreadyExists,
                     $"name: receiver {spec.Name} exists already; 'alert add --replace' changes it"
                 );
         }
 
-        if (transaction.CountOf(Table.AlertReceivers) >= MaxReceivers)
+        if (teams is null && transaction.Receivers.Count(static one => one.Teams.IsEmpty) >= MaxReceivers)
         {
             return ClusterError.FailedPrecondition(
                 $"the cluster already has the maximum of {MaxReceivers} receivers: remove one first"
@@ -59,13 +75,24 @@ public static class ReceiverCommands
         }
 
         ReceiverId id = new(ids.Next());
-        transaction.Put(new ReceiverRecord { Id = id, Spec = spec });
+        transaction.Put(
+            new ReceiverRecord
+            {
+                Id = id,
+                Spec = spec,
+                Teams = owners.Value,
+            }
+        );
         return id;
     }
 
-    public static Result<ReceiverId> Remove(WorkingTransaction transaction, string name)
+    public static Result<ReceiverId> Remove(
+        WorkingTransaction transaction,
+        string name,
+        ValueList<string>? teams = null
+    )
     {
-        Result<ReceiverRecord> found = Find(transaction, name);
+        Result<ReceiverRecord> found = Find(transaction, name, teams);
         if (found.Error is { } error)
         {
             return error;
@@ -76,9 +103,13 @@ public static class ReceiverCommands
         return found.Value.Id;
     }
 
-    public static Result<ReceiverId> Resume(WorkingTransaction transaction, string name)
+    public static Result<ReceiverId> Resume(
+        WorkingTransaction transaction,
+        string name,
+        ValueList<string>? teams = null
+    )
     {
-        Result<ReceiverRecord> found = Find(transaction, name);
+        Result<ReceiverRecord> found = Find(transaction, name, teams);
         if (found.Error is { } error)
         {
             return error;

@@ -4,11 +4,40 @@ using Cluster.Model.Problems;
 
 namespace Cluster.Control.Problems;
 
-/// <summary>Finds bind mounts and anonymous volumes that the scheduled backups could save, and do not.</summary>
+/// <summary>Finds data that the scheduled backups could save and do not, and stacks that a drill could not restore.</summary>
 internal static class BackupRules
 {
     /// <summary>Nodes report a new volume, and their version after an upgrade, a moment late.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromMinutes(1);
+
+    /// <summary>A drill's job is in no stack, so the teams and receivers of these stacks would not hear of it.</summary>
+    public static IEnumerable<Symptom> FindUnrestorableStacks(Situation situation)
+    {
+        foreach (ServiceRecord drill in BackupLabels.FindDrills(situation.View.Services))
+        {
+            if (DrillResult.Of(drill, DrillResult.LastRunOf(drill)) is not { } result)
+            {
+                continue;
+            }
+
+            foreach ((string name, string error) in result.StackErrors.Items)
+            {
+                if (situation.View.FindStackByName(name) is not { Removing: false } stack)
+                {
+                    continue;
+                }
+
+                ProblemSubject subject = new(ProblemSubject.Stack, stack.Id.ToString(), name);
+                yield return Symptom
+                    .Of(ProblemKinds.DrillFailed, subject, name)
+                    .Critical()
+                    .Says($"a restore drill could not restore stack {name}", error, "cluster backup status") with
+                {
+                    Causes = [Situation.IdOf(ProblemKinds.DrillFailed, drill.Id)],
+                };
+            }
+        }
+    }
 
     public static Symptom? FindOmissions(Situation situation)
     {

@@ -116,6 +116,7 @@ public sealed class ProblemLoop(StoreView start)
             .. MemberRules.Find(situation),
             .. OfServices(JobRules.FindOverdue),
             BackupRules.FindOmissions(situation),
+            .. BackupRules.FindUnrestorableStacks(situation).DistinctBy(static symptom => symptom.Problem.Id),
             .. OfServices(RequestRules.Find),
             .. OfServices(RequestRules.FindFailingTask),
             .. DeployRules.FindOperations(situation),

@@ -1,4 +1,3 @@
-using Cluster.Control.Api;
 using Cluster.Model.Problems;
 using Cluster.Model.Validation;
 
@@ -29,7 +28,7 @@ internal sealed record Symptom(ProblemRecord Problem)
     public static Symptom Of(string kind, ServiceRecord service)
     {
         ProblemSubject subject = new(ProblemSubject.Service, service.Id.ToString(), service.Spec.Name);
-        return Of(kind, subject, StackMembers.StackOf(service));
+        return Of(kind, subject, Model.Backups.BackupLabels.OwnerOf(service.Spec.Labels));
     }
 
     public static Symptom Of(string kind, ProblemSubject subject, string? stack) =>

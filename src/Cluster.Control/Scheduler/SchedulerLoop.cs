@@ -70,6 +70,7 @@ internal sealed class SchedulerLoop(ControlLoopCaches caches) : IControlLoop
                 if (Csi.CsiVolumeLoop.ChangesDrivers(change)) WakeUsersOfClusterVolumes(queue);
                 break;
             case Table.Cluster when Backups.RestoreHold.IsChangedBy(change):
+            case Table.Teams when Teams.TeamRights.MovesFirewall(change):
                 queue.Services.UnionWith(_groups.Keys.Select(static key => key.ServiceId));
                 break;
             case Table.PortClaims:

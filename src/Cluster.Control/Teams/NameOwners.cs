@@ -6,93 +6,143 @@ using Cluster.Model.Validation;
 namespace Cluster.Control.Teams;
 
 /// <summary>
-/// When a stack such as <c>shop_test</c> appears, records the volumes and images that <c>shop</c> already uses under
-/// names that would fit the new stack better.
+/// Records the owner of each volume and image whose name a longer stack could claim: <c>shop_test_data</c> stays with
+/// <c>shop</c>, which has used it, when <c>shop_test</c> appears. Any other name can belong to only one stack.
 /// </summary>
 public static class NameOwners
 {
-    /// <summary>What follows the name of a stack in the names of its objects.</summary>
-    public static string SeparatorsOf(GrantKind kind) => kind == GrantKind.Image ? "-_/" : "_";
+    /// <summary>Returns the stacks that could have an object of this name, shortest first.</summary>
+    public static string[] PrefixesOf(GrantKind kind, string name)
+    {
+        string separators = kind == GrantKind.Image ? "-_/" : "_";
+        return
+        [
+            .. Enumerable
+                .Range(0, Math.Min(name.Length, SpecLimits.MaxName + 1))
+                .Where(index => separators.Contains(name[index], StringComparison.Ordinal))
+                .Select(index => name[..index])
+                .Where(TextRules.IsDnsLabel),
+        ];
+    }
 
+    /// <summary>Returns the recorded stack of a volume or an image repository, or null.</summary>
+    public static string? Find(StoreView view, GrantKind kind, string name)
+    {
+        NameOwner? owner = view.GetNameOwner(kind, name);
+
+        // The volumes of a name with placeholders have one record, for the text before the first of those.
+        for (int end = name.Length; owner is null && kind == GrantKind.Volume && end > 0 && view.HasNameOwners; end--)
+        {
+            owner = view.GetNameOwner(kind, $"{name[..end]}*");
+        }
+
+        return owner?.Stack;
+    }
+
+    /// <summary>Records the names of the services that a command has written or removed.</summary>
     internal static void Record(WorkingTransaction transaction)
     {
-        foreach (
-            string added in transaction
-                .Changes.Select(one => NewStackOf(transaction, one))
-                .OfType<string>()
-                .Distinct()
-                .ToList()
-        )
+        Change[] changes = [.. transaction.Changes];
+        string[] added = [.. changes.Select(one => NewStackOf(transaction, one)).OfType<string>().Distinct()];
+
+        // The services of an earlier release have no records yet.
+        IEnumerable<ServiceRecord> ofShorterStacks = added
+            .SelectMany(static stack => PrefixesOf(GrantKind.Image, stack))
+            .SelectMany(stack => StackMembers.ServicesOf(transaction, stack));
+        IEnumerable<ServiceRecord> written = changes
+            .Where(static change => SpecOf(change.Before) != SpecOf(change.After))
+            .SelectMany(static change => new[] { change.Before, change.After })
+            .OfType<ServiceRecord>();
+        foreach (ServiceRecord service in ofShorterStacks.Concat(written).ToList())
         {
-            string[] shorter =
-            [
-                .. transaction
-                    .Stacks.Select(static stack => stack.Name)
-                    .Where(name => Fits(GrantKind.Image, added, name)),
-            ];
-            foreach (string stack in shorter)
+            if (StackMembers.StackOf(service) is not { } stack)
             {
-                List<Grant> used =
-                [
-                    .. StackMembers.ServicesOf(transaction, stack).SelectMany(static one => NamesOf(one.Spec)),
-                ];
-                foreach (
-                    Grant name in used.Where(one =>
-                        Fits(one.Kind, one.Pattern, added) && IsOnlyOf(transaction, one, stack, added)
-                    )
-                )
-                {
-                    transaction.Put(new NameOwner(OwnedName.Of(name.Kind, name.Pattern), stack));
-                }
+                continue;
+            }
+
+            foreach (Grant name in NamesOf(service.Spec).Where(name => IsClaimable(transaction, name, stack, added)))
+            {
+                transaction.Put(new NameOwner(OwnedName.Of(name.Kind, name.Pattern), stack));
             }
         }
+
+        if (added.Length > 0)
+        {
+            ForgetUnused(transaction, added);
+        }
     }
+
+    private static ServiceSpec? SpecOf(object? row) =>
+        row is ServiceRecord { Removing: false } service ? service.Spec : null;
 
     /// <summary>Docker's clients deploy a stack service by service, and its record follows later.</summary>
     private static string? NewStackOf(StoreView view, Change change) =>
         change switch
         {
             { Before: null, After: StackRecord stack } => stack.Name,
-            { Before: null, After: { } row } when LabelsOf(row)?.Get(StackRecord.Label) is { } name =>
-                view.FindStackByName(name) is null ? name : null,
+            { Before: null, After: { } row } when StackMembers.StackOf(row) is { } name => view.FindStackByName(name)
+                is null
+                ? name
+                : null,
             _ => null,
         };
 
-    private static Labels? LabelsOf(object row) =>
-        row switch
+    /// <summary>Whether the name is the stack's so far. A stack may also use the objects of others, by a grant.</summary>
+    private static bool IsClaimable(StoreView view, Grant name, string stack, string[] added)
+    {
+        string[] prefixes = PrefixesOf(name.Kind, name.Pattern);
+        string[] longer = [.. prefixes.Where(prefix => prefix.Length > stack.Length)];
+        return prefixes.Contains(stack, StringComparer.OrdinalIgnoreCase)
+            && longer.Length > 0
+            && Find(view, name.Kind, name.Pattern) is null
+            && longer.Except(added).All(other => view.FindStackByName(other) is null);
+    }
+
+    /// <summary>A record outlives its stack for as long as a node has the object, or may have it.</summary>
+    private static void ForgetUnused(WorkingTransaction transaction, string[] added)
+    {
+        NameOwner[] orphans =
+        [
+            .. transaction.NameOwners.Where(one =>
+                transaction.FindStackByName(one.Stack) is null && !added.Contains(one.Stack)
+            ),
+        ];
+        NodeDescription[] nodes = [.. transaction.Nodes.Select(static node => node.Description)];
+        if (orphans.Length == 0 || nodes.Any(static node => node.MayHaveUnlisted("~")))
         {
-            ServiceRecord service => service.Spec.Labels,
-            NetworkRecord network => network.Spec.Labels,
-            SecretRecord file => file.Labels,
-            _ => null,
-        };
+            return;
+        }
 
-    /// <summary>Whether the name was the stack's until now. A stack may also use the objects of others, by a grant.</summary>
-    private static bool IsOnlyOf(StoreView view, Grant name, string stack, string added) =>
-        Fits(name.Kind, name.Pattern, stack)
-        && view.GetNameOwner(name.Kind, name.Pattern) is null
-        && !view.Stacks.Any(other =>
-            other.Name != added && other.Name.Length > stack.Length && Fits(name.Kind, name.Pattern, other.Name)
-        );
-
-    private static bool Fits(GrantKind kind, string name, string stack) =>
-        name.Length > stack.Length
-        && name.StartsWith(stack, StringComparison.OrdinalIgnoreCase)
-        && SeparatorsOf(kind).Contains(name[stack.Length], StringComparison.Ordinal);
+        string[] held =
+        [
+            .. nodes
+                .SelectMany(static node => node.Inventory.Names)
+                .Select(static name => OwnedName.Of(GrantKind.Volume, name).Text),
+            .. nodes.SelectMany(static node => RepositoriesOf(node.Images)).Select(static image => $"{image}"),
+        ];
+        foreach (NameOwner orphan in orphans)
+        {
+            if (!held.Any(name => name.StartsWith(orphan.Key.Text.TrimEnd('*'), StringComparison.Ordinal)))
+            {
+                transaction.Delete(orphan);
+            }
+        }
+    }
 
     private static IEnumerable<Grant> NamesOf(ServiceSpec spec)
     {
-        // An external volume may be what an earlier stack of the new name has left.
+        // An external volume may be what an earlier stack of a longer name has left.
         IEnumerable<Grant> volumes =
             from mount in spec.Container.Mounts
             where mount is { Type: MountType.Volume, IsExternal: false }
-            where !mount.Source.Contains(TextRules.Placeholder, StringComparison.Ordinal)
-            select new Grant(GrantKind.Volume, mount.Source);
-        IEnumerable<Grant> images =
-            from text in spec.Container.Images()
-            let image = ImageReference.Parse(text)
-            where image is { IsOk: true, Value.IsDockers: true }
-            select new Grant(GrantKind.Image, image.Value.FamiliarName);
-        return volumes.Concat(images);
+            let parts = mount.Source.Split(TextRules.Placeholder)
+            select new Grant(GrantKind.Volume, parts.Length == 1 ? mount.Source : $"{parts[0]}*");
+        return volumes.Concat(RepositoriesOf(spec.Container.Images()));
     }
+
+    private static IEnumerable<Grant> RepositoriesOf(IEnumerable<string> references) =>
+        from text in references
+        let image = ImageReference.Parse(text)
+        where image is { IsOk: true, Value.IsDockers: true }
+        select new Grant(GrantKind.Image, image.Value.FamiliarName);
 }

@@ -46,13 +46,14 @@ internal static class PersonalTeams
     public static TeamRecord? Of(StoreView view, IdentityRecord record) =>
         record.Teams.Select(view.GetTeam).FirstOrDefault(static team => team is { IsPersonal: true });
 
-    /// <summary>Removes the team that an identity has left, unless it has a member, a Git source or a quota.</summary>
+    /// <summary>Removes the team that an identity has left, unless it has a member, a Git source, a receiver or a quota.</summary>
     public static void RemoveIfUnused(WorkingTransaction transaction, IdentityRecord left)
     {
         if (
             Of(transaction, left) is { } team
             && team.Quota == default
             && !transaction.IdentitiesOf(left.Name).Any(other => other.Teams.Contains(team.Name))
+            && !transaction.Receivers.Any(receiver => receiver.Teams.Contains(team.Name))
             && !transaction.Stacks.Any(stack => stack.Git?.Teams.Contains(team.Name) == true)
         )
         {

@@ -1,3 +1,6 @@
+using Cluster.Model.Identities;
+using static Cluster.Control.Api.StackMembers;
+
 namespace Cluster.Control.Teams;
 
 /// <summary>
@@ -16,6 +19,14 @@ internal static class ShortNames
 
         foreach (Change change in transaction.Changes.ToList())
         {
+            if (
+                change.After is TeamRecord { IsPersonal: false } team
+                && team.Scope != (change.Before as TeamRecord)?.Scope
+            )
+            {
+                Settle(transaction, team);
+            }
+
             ServiceRecord? before = change.Before as ServiceRecord;
             if (change.After is ServiceRecord { Removing: false } after && !HasSameNames(before?.Spec, after.Spec))
             {
@@ -23,6 +34,28 @@ internal static class ShortNames
             }
         }
     }
+
+    /// <summary>The newest service is the first to yield, so that the oldest keeps the name.</summary>
+    private static void Settle(WorkingTransaction transaction, TeamRecord team)
+    {
+        ServiceId[] newestFirst =
+        [
+            .. transaction
+                .Services.Where(static service => service is { Removing: false, Spec.Networks.IsEmpty: false })
+                .Where(service => SharesNetworkWith(transaction, service, team))
+                .OrderByDescending(static service => service.Meta.CreatedVersion)
+                .Select(static service => service.Id),
+        ];
+        foreach (ServiceId id in newestFirst)
+        {
+            Settle(transaction, before: null, transaction.GetService(id)!);
+        }
+    }
+
+    private static bool SharesNetworkWith(StoreView view, ServiceRecord service, TeamRecord team) =>
+        service
+            .Spec.Networks.SelectMany(network => view.ServicesOfNetwork(network.Id))
+            .Any(member => team.Scope.Covers(StackOf(member) ?? ""));
 
     private static bool HasSameNames(ServiceSpec? before, ServiceSpec after) =>
         before?.Networks == after.Networks && before.Container.Hostname == after.Container.Hostname;
@@ -54,8 +87,6 @@ internal static class ShortNames
             rivals.ForEach(rival => transaction.Put(rival with { PrivateNameOn = [.. rival.PrivateNameOn, network] }));
         }
     }
-
-    private static string? StackOf(ServiceRecord service) => service.Spec.Labels.Get(StackRecord.Label);
 
     /// <summary>Whether a team has the one service and not the other.</summary>
     private static bool Yields(StoreView view, ServiceRecord service, ServiceRecord other) =>

@@ -99,7 +99,11 @@ public static class TeamCommands
             from stack in transaction.Stacks
             where stack.Git?.Teams.Contains(name) == true
             select $"stack {stack.Name} follows Git with its rights ('cluster stack git unfollow {stack.Name}')";
-        return members.Concat(rules).Concat(links).Concat(sources);
+        IEnumerable<string> receivers =
+            from receiver in transaction.Receivers
+            where receiver.Teams.Contains(name)
+            select $"receiver {receiver.Name} gets its alerts ('cluster alert rm {receiver.Name}')";
+        return members.Concat(rules).Concat(links).Concat(sources).Concat(receivers);
     }
 
     private static Result<bool> Store(

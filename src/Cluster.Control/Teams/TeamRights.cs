@@ -1,3 +1,4 @@
+using Cluster.Model.Backups;
 using Cluster.Model.Identities;
 
 namespace Cluster.Control.Teams;
@@ -30,12 +31,16 @@ public static class TeamRights
         Labels? labels = spec.Container.OneOff is { } origin
             ? view.GetService(origin.ServiceId)?.Spec.Labels
             : spec.Labels;
-        return labels?.Get(StackRecord.Label);
+        return labels is null ? null : BackupLabels.OwnerOf(labels);
     }
 
-    /// <summary>Members can run commands in all containers of their stacks, so it does not matter who has deployed one.</summary>
+    /// <summary>
+    /// Members can run commands in all containers of their stacks, so it does not matter who has deployed one. The exception
+    /// is a job for the cluster's repository, which may be on a node.
+    /// </summary>
     public static bool IsFirewalled(StoreView view, ServiceSpec spec) =>
         view.CountOf(Table.Teams) > 0
+        && spec.Labels.Get(BackupLabels.SharedFor) is null
         && StackOf(view, spec) is { } stack
         && view.SharedTeams.Any(team => team.IsFirewalled && team.Scope.Covers(stack));
 

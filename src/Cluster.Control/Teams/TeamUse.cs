@@ -37,7 +37,10 @@ public sealed class TeamUse
         TeamUse use = new();
         int nodes = Math.Max(1, view.CountOf(Table.Nodes));
         Dictionary<string, (long Bytes, long Mounts)> named = new(StringComparer.Ordinal);
-        foreach (ServiceRecord service in services.Where(one => Covers(TeamRights.StackOf(view, one.Spec))))
+
+        // A team at its quota must still be able to back up and restore.
+        IEnumerable<ServiceRecord> counted = services.Where(static one => !TeamBackups.IsOfTeam(one.Spec));
+        foreach (ServiceRecord service in counted.Where(one => Covers(TeamRights.StackOf(view, one.Spec))))
         {
             foreach ((Resources limits, long count) in ServiceShare.SlotsOf(view, service, nodes))
             {

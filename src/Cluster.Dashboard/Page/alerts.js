@@ -29,7 +29,7 @@ let version = 0;
 /** What the last test of each receiver has shown. Null while the test runs. */
 const tests = new Map();
 
-const isAdministrator = () => cluster.viewer.role === 'administrator';
+const mayManage = () => cluster.viewer.role === 'administrator' || Boolean(cluster.viewer.stacks && cluster.viewer.mayChange);
 
 function refresh() {
   version++;
@@ -116,11 +116,10 @@ const receiverTable = receivers => table('receivers', receivers, [
   {name: t('Open alerts'), cell: one => number(one.firing)},
   {name: t('Pending messages'), cell: one => number(one.pending)},
   {name: t('Last success'), cell: one => when(one.succeededAt)},
-  isAdministrator() && {name: t('Action'), cell: receiverButtons},
+  mayManage() && {name: t('Action'), cell: receiverButtons},
 ], {
   empty: cluster.viewer.stacks
-    ? nothing(t('Receivers are not shown to your team. An administrator can add one for your stacks:'),
-      'cluster alert add NAME --stack STACK --slack URL')
+    ? nothing(t('Your team has no receivers. Those of administrators are not shown.'), 'cluster alert add NAME --slack URL')
     : nothing(t('No receivers yet, so nobody is told of problems. An administrator can add one:'),
       'cluster alert add ops --slack URL'),
 });
@@ -142,7 +141,7 @@ customElements.define('alerts-view', class extends View {
     const addReceiver = () => form(t('Add receiver'), 'add-receiver', receiverFields);
     const actions = alerts.value && [
       cluster.viewer.mayChange && press(t('Add silence'), addSilence),
-      isAdministrator() && press(t('Add receiver'), addReceiver, 'primary'),
+      mayManage() && press(t('Add receiver'), addReceiver, 'primary'),
     ];
     return h('article', null, title(t('Alerts'), {actions}), loaded(alerts, ({receivers, silences}) => [
       card(t('Receivers'), receiverTable(receivers)),

@@ -759,8 +759,7 @@ export default {
   'Paths in the repository, with commas': 'Pfade im Repository, mit Kommas',
   'Pause syncing': 'Synchronisierung pausieren',
   'Quotas': 'Kontingente',
-  'Receivers are not shown to your team. An administrator can add one for your stacks:':
-    'Empfänger sind für Ihr Team nicht sichtbar. Ein Administrator kann einen für Ihre Stacks hinzufügen:',
+  'Your team has no receivers. Those of administrators are not shown.': 'Ihr Team hat keine Empfänger. Die der Administratoren werden nicht angezeigt.',
   'Remove what the files no longer have': 'Entfernen, was die Dateien nicht mehr enthalten',
   'Repository': 'Repository',
   'Resume syncing': 'Synchronisierung fortsetzen',

@@ -18,6 +18,9 @@ internal sealed record AlertMessage(MessageStatus Status, FiredAlert Alert, Clus
     /// <summary>The same in every attempt, so that a receiver can discard duplicates.</summary>
     public string Id => Status == MessageStatus.Test ? $"{Alert.Id}-test" : Alert.MessageId;
 
+    /// <summary>Null unless the receiver is a team's.</summary>
+    public TeamDelivery? Team { get; init; }
+
     public AlertContent Content => Alert.Content;
 
     public string ClusterName =>
@@ -36,7 +39,7 @@ internal sealed record AlertMessage(MessageStatus Status, FiredAlert Alert, Clus
             SubjectKind = "cluster",
             Since = now,
             Summary = $"test message for receiver {receiver.Name}",
-            Reason = "an administrator has requested this message; it reports no problem",
+            Reason = "somebody has requested this message; it reports no problem",
             NextCommand = "cluster alert ls",
         };
         return new(

@@ -72,7 +72,7 @@ internal sealed class AlertRunner
     /// <summary>Sends a test message beside the pending ones, or a heartbeat, and records the result.</summary>
     public async Task<DeliveryResult> TestAsync(
         ReceiverRecord receiver,
-        ClusterId cluster,
+        StoreView view,
         string messageId,
         CancellationToken ct
     )
@@ -87,11 +87,11 @@ internal sealed class AlertRunner
 
         AlertMessage message = AlertMessage.ForTest(
             messageId,
-            cluster,
+            view.Cluster!.Id,
             receiver.Spec,
             ClusterTime.FromUtc(_time.GetUtcNow())
         );
-        DeliveryResult result = await client.SendAsync(message, TestTimeout, ct);
+        DeliveryResult result = await client.SendAsync(TeamDelivery.Limit(message, view, receiver), TestTimeout, ct);
         if (_control.CanStoreChanges)
         {
             await _control.SubmitAsync(

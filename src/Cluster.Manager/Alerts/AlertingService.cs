@@ -6,6 +6,7 @@ using Cluster.Manager.Api;
 using Cluster.Manager.Authorization;
 using Cluster.Manager.EventLoop;
 using Cluster.Model.Alerts;
+using Cluster.Model.Specs;
 using Cluster.Store;
 using Grpc.Core;
 
@@ -23,9 +24,11 @@ internal sealed class AlertingService(
         Replies.Of(async () =>
         {
             StoreSnapshot view = await control.ReadForUserAsync(context.CancellationToken);
+            ValueList<string>? teams = TeamsOf(context);
+            IEnumerable<ReceiverRecord> own = view.Receivers.Where(receiver => TeamReceivers.IsOf(receiver, teams));
             return new V1.ListAlertsResponse
             {
-                Receivers = { view.Receivers.Select(receiver => Describe(view, receiver)) },
+                Receivers = { own.Select(receiver => Describe(view, receiver)) },
                 Silences =
                 {
                     view.Silences.OrderBy(static silence => silence.EndsAt).Select(static silence => silence.ToProto()),
@@ -38,8 +41,9 @@ internal sealed class AlertingService(
         Replies.Of(async () =>
         {
             ReceiverSpec spec = request.Spec?.ToModel() ?? throw Replies.Refused(ErrorKind.Invalid, "spec: missing");
+            ValueList<string>? teams = TeamsOf(context);
             V1.ReceiverChange change = await ChangeAsync(context, request.RequestId, ReceiverCommands.AddRequest, tx =>
-                ReceiverCommands.Add(tx, spec, request.Replace, ids)
+                ReceiverCommands.Add(tx, spec, request.Replace, ids, teams)
             );
             change.Warnings.Add(WarningsOf(control.Committed.Current, spec));
             return change;
@@ -47,17 +51,21 @@ internal sealed class AlertingService(
 
     public override Task<V1.ReceiverChange> RemoveReceiver(V1.ReceiverRequest request, ServerCallContext context) =>
         Replies.Of(() =>
-            ChangeAsync(context, request.RequestId, ReceiverCommands.RemoveRequest, tx =>
-                ReceiverCommands.Remove(tx, request.Name)
-            )
-        );
+        {
+            ValueList<string>? teams = TeamsOf(context);
+            return ChangeAsync(context, request.RequestId, ReceiverCommands.RemoveRequest, tx =>
+                ReceiverCommands.Remove(tx, request.Name, teams)
+            );
+        });
 
     public override Task<V1.ReceiverChange> ResumeReceiver(V1.ReceiverRequest request, ServerCallContext context) =>
         Replies.Of(() =>
-            ChangeAsync(context, request.RequestId, ReceiverCommands.ResumeRequest, tx =>
-                ReceiverCommands.Resume(tx, request.Name)
-            )
-        );
+        {
+            ValueList<string>? teams = TeamsOf(context);
+            return ChangeAsync(context, request.RequestId, ReceiverCommands.ResumeRequest, tx =>
+                ReceiverCommands.Resume(tx, request.Name, teams)
+            );
+        });
 
     public override Task<V1.TestReceiverResponse> TestReceiver(
         V1.TestReceiverRequest request,
@@ -66,10 +74,10 @@ internal sealed class AlertingService(
         Replies.Of(async () =>
         {
             StoreSnapshot view = await control.ReadForUserAsync(context.CancellationToken);
-            ReceiverRecord receiver = ReceiverCommands.Find(view, request.Name).OrThrow();
+            ReceiverRecord receiver = ReceiverCommands.Find(view, request.Name, TeamsOf(context)).OrThrow();
             DeliveryResult result = await runner.TestAsync(
                 receiver,
-                view.Cluster!.Id,
+                view,
                 Base36.Format(ids.Next()),
                 context.CancellationToken
             );
@@ -132,6 +140,10 @@ internal sealed class AlertingService(
             Pending = alerts.Sum(static alert => alert.PendingMessages),
         };
     }
+
+    /// <summary>Returns null for a caller without a scope.</summary>
+    private ValueList<string>? TeamsOf(ServerCallContext context) =>
+        authorizer.CallerOf(context) is { Scope: not null } member ? member.Teams : (ValueList<string>?)null;
 
     private string NameOf(Caller caller)
     {

@@ -76,6 +76,7 @@ internal sealed class DeliveryClient(TimeProvider time)
             MailKit.Security.SslHandshakeException => $"{TlsError}. Port 587 usually needs smtp://, and 465 smtps://",
             _ => e.GetBaseException() switch
             {
+                UnauthorizedAccessException denial => denial.Message,
                 SocketException
                 {
                     SocketErrorCode: SocketError.HostNotFound or SocketError.TryAgain or SocketError.NoData

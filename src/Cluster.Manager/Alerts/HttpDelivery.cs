@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Http.Headers;
+using System.Net.Sockets;
 using System.Text;
 using Cluster.Model.Alerts;
 using Microsoft.AspNetCore.WebUtilities;
@@ -28,18 +29,19 @@ internal static class HttpDelivery
         using HttpRequestMessage request = new(HttpMethod.Post, target);
         request.Content = new StringContent(body, new MediaTypeHeaderValue("application/json"));
         request.Headers.Add("Idempotency-Key", message.Id);
-        return await RequestAsync(request, message.Receiver, ct);
+        return await RequestAsync(request, message.Receiver, message.Team, ct);
     }
 
     public static async Task<DeliveryResult> PingAsync(ReceiverSpec heartbeat, CancellationToken ct)
     {
         using HttpRequestMessage request = new(HttpMethod.Get, heartbeat.Url);
-        return await RequestAsync(request, heartbeat, ct);
+        return await RequestAsync(request, heartbeat, team: null, ct);
     }
 
     private static async Task<DeliveryResult> RequestAsync(
         HttpRequestMessage request,
         ReceiverSpec receiver,
+        TeamDelivery? team,
         CancellationToken ct
     )
     {
@@ -53,6 +55,10 @@ internal static class HttpDelivery
                 AllowAutoRedirect = false,
                 UseCookies = false,
                 MaxResponseDrainSize = 0,
+                ConnectCallback = team is null
+                    ? null
+                    : async (context, token) =>
+                        new NetworkStream(await team.ConnectAsync(context.DnsEndPoint, token), ownsSocket: true),
                 SslOptions = { CertificateChainPolicy = DeliveryClient.ChainPolicyOf(receiver) },
             }
         );
@@ -63,7 +69,9 @@ internal static class HttpDelivery
                 $"HTTP {code} {ReasonPhrases.GetReasonPhrase(code)}"
             )
             .TrimEnd();
-        string body = await ReadStartAsync(response, ct);
+
+        // The leader reaches servers that a team does not, so a team learns only the status.
+        string body = team is null ? await ReadStartAsync(response, ct) : "";
         if (response.IsSuccessStatusCode)
         {
             return new(DeliveryOutcome.Delivered, Response: $"{status} {body}");

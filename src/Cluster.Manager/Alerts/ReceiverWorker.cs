@@ -84,7 +84,7 @@ internal sealed partial class ReceiverWorker(
             return;
         }
 
-        AlertMessage message = AlertMessage.Of(next.Alert, view.Cluster!.Id, Spec);
+        AlertMessage message = TeamDelivery.Limit(AlertMessage.Of(next.Alert, view.Cluster!.Id, Spec), view, current);
         DeliveryResult result = await _client.SendAsync(message, AttemptTimeout, ct);
         LogChange(current.Status, result);
         Result<bool> recorded = await control.SubmitAsync(

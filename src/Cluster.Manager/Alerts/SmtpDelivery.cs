@@ -26,8 +26,14 @@ internal static class SmtpDelivery
         int defaultPort = tls == SecureSocketOptions.SslOnConnect ? ImplicitTlsPort : SubmissionPort;
         int port = url.IsDefaultPort ? defaultPort : url.Port;
 
-        using Socket socket = new(SocketType.Stream, ProtocolType.Tcp);
-        await socket.ConnectAsync(url.IdnHost, port, ct);
+        using Socket socket = message.Team is { } team
+            ? await team.ConnectAsync(new(url.IdnHost, port), ct)
+            : new(SocketType.Stream, ProtocolType.Tcp);
+        if (!socket.Connected)
+        {
+            await socket.ConnectAsync(url.IdnHost, port, ct);
+        }
+
         await using LimitedNetworkStream connection = new(socket, MaxResponseBytes);
         using Client client = new(receiver);
         client.ServerCertificateValidationCallback = static (_, _, _, errors) => errors == SslPolicyErrors.None;

@@ -47,11 +47,23 @@ internal sealed partial class ControlService
         Model.Specs.ServiceSpec spec = request.Spec.ToModel();
         ServiceRecord service = (await control.SubmitAsync(
             ActorOf(context), requestId, ServiceCommands.CreateRequest,
-            tx => new ServiceOrders(tx, NotesOf(request.ClientNotes), ids).Create(spec), context.CancellationToken))
+            Create, context.CancellationToken))
             .OrThrow();
         DeployRemarks remarks = RemarksOf(context, before: null, spec, service);
         return new CreateServiceResponse { Service = service.ToProto(), Warnings = { remarks.Warnings }, Notes = { remarks.Notes } };
+
+        Result<ServiceRecord> Create(WorkingTransaction transaction)
+        {
+            Result<Model.Specs.ServiceSpec> complete = Control.Teams.TeamBackups.WithRepository(transaction, spec);
+            return complete.IsOk ? new ServiceOrders(transaction, NotesOf(request.ClientNotes), ids).Create(complete.Value) : complete.Error!;
+        }
     });
+
+    public override Task<DescribeTeamBackupsResponse> DescribeTeamBackups(DescribeTeamBackupsRequest request, ServerCallContext context) =>
+        ReadAsync(context, view =>
+            authorizer.CallerOf(context).Scope is { } scope
+                ? Scopes.BackupJobRights.Describe(new(view, scope), request.Volume).OrThrow()
+                : new DescribeTeamBackupsResponse());
 
     public override Task<UpdateServiceResponse> UpdateService(UpdateServiceRequest request, ServerCallContext context) => Replies.Of(async () =>
     {

@@ -35,11 +35,12 @@ internal static class ChangeCheck
             CsiVolume volume => view.Owns(volume.Spec.Labels),
             VolumeRecord volume => view.SeesVolume(volume.Name),
             Model.Alerts.SilenceRecord silence => view.Covers(silence.Spec.Stack),
+            Model.Alerts.ReceiverRecord receiver => !receiver.Teams.IsEmpty,
             VolumeClaim claim => view.SeesVolume(claim.Key.Volume),
 
             // These follow from the records above.
             TaskTemplate or Revision or AddressClaim or PublishedPort or PortClaim or RestartHistory => true,
-            Model.Members.SlotAddress => true,
+            Model.Members.SlotAddress or Model.Alerts.AlertRecord => true,
             ClusterRecord => true,
             _ => false,
         };
@@ -65,7 +66,11 @@ internal static class ChangeCheck
     private static ClusterError? CheckHotReload(ScopedView view, SecretRecord file)
     {
         bool Uses(ContainerSpec? container) => container?.Secrets.Any(reference => reference.Id == file.Id) == true;
-        foreach (ServiceRecord service in view.Store.Services)
+
+        // The secrets of a team's backup job are only credentials to it.
+        bool IsOwnBackup(ServiceRecord service) =>
+            Control.Teams.TeamBackups.IsOfTeam(service.Spec) && view.Owns(service);
+        foreach (ServiceRecord service in view.Store.Services.Where(service => !IsOwnBackup(service)))
         {
             IEnumerable<ServiceSpec> specs = new[] { service.Spec, service.PreviousSpec }.OfType<ServiceSpec>();
             IEnumerable<TaskTemplate> templates = specs.Where(spec => Uses(spec.Container)).Select(TaskTemplates.From);

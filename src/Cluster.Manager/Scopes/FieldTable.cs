@@ -188,6 +188,7 @@ internal static class FieldTable
 
             // Volumes
             ["ListVolumeClaimsRequest"] = new("node service"),
+            ["DescribeTeamBackupsRequest"] = new("volume"),
             ["ListManagedVolumesRequest"] = new("name service node"),
             ["UpdateManagedVolumeRequest"] = new("name node copies every_ticks created"),
             ["MoveManagedVolumeRequest"] = new("name node target_node"),
@@ -198,8 +199,8 @@ internal static class FieldTable
             ["ListNodeVolumesRequest"] = new("volume node with_size"),
             ["VolumeRequest"] = new(
                 "action volume snapshot new_volume keep_as path with_size volume_id primary_node_id repair "
-                    + "clone_id size_limit places",
-                denied: "bases size_bytes sync_mark stage identity labels is_file new_volumes only_existence shares_pause"
+                    + "clone_id size_limit places size_bytes stage identity labels",
+                denied: "bases sync_mark is_file new_volumes only_existence shares_pause"
             ),
             ["CreateCsiVolumeRequest"] = new("request_id spec"),
             ["GetCsiVolumeRequest"] = new("volume"),
@@ -236,6 +237,13 @@ internal static class FieldTable
             ["TransferChunk"] = new("sha256 size"),
 
             // Alerts
+            ["AddReceiverRequest"] = new("request_id spec replace"),
+            ["AlertReceiverSpec"] = new(
+                "name type url username password token ca_certificates mail_from mail_to no_tls wait_ticks interval_ticks "
+                    + "critical_only stacks cluster_name"
+            ),
+            ["ReceiverRequest"] = new("request_id name"),
+            ["TestReceiverRequest"] = new("name"),
             ["AddSilenceRequest"] = new("request_id spec duration_ticks"),
             ["AlertSilenceSpec"] = new("kind subject stack comment"),
             ["EndSilenceRequest"] = new("request_id silence"),

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using Cluster.Api.Roles;
 using Cluster.Control.Git;
 using Cluster.Manager.Authorization;
@@ -95,32 +94,9 @@ internal static class GitFollowers
             return parsed.Error;
         }
 
-        IPAddress[] addresses = await AddressesOfAsync(parsed.Value.Server, ct);
-        return addresses.Any(IsOfHost) ? Denial.OfHost($"the Git server {parsed.Value.Server}") : null;
-    }
-
-    private static async Task<IPAddress[]> AddressesOfAsync(string server, CancellationToken ct)
-    {
+        string server = parsed.Value.Server;
         string host = Uri.TryCreate($"ssh://{server}", UriKind.Absolute, out Uri? uri) ? uri.IdnHost : server;
-        try
-        {
-            return IPAddress.TryParse(host, out IPAddress? literal)
-                ? [literal]
-                : await Dns.GetHostAddressesAsync(host, ct);
-        }
-        catch (Exception e) when (e is SocketException or ArgumentException)
-        {
-            return host.EndsWith(".localhost", StringComparison.OrdinalIgnoreCase) ? [IPAddress.Loopback] : [];
-        }
-    }
-
-    private static bool IsOfHost(IPAddress address)
-    {
-        IPAddress plain = address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
-        bool isLinkLocal = plain.IsIPv6LinkLocal || plain.GetAddressBytes() is [169, 254, _, _];
-        return isLinkLocal
-            || IPAddress.IsLoopback(plain)
-            || plain.Equals(IPAddress.Any)
-            || plain.Equals(IPAddress.IPv6Any);
+        IPAddress[] addresses = await ServerRights.ResolveAsync(host, ct);
+        return addresses.Any(ServerRights.IsOfHost) ? Denial.OfHost($"the Git server {server}") : null;
     }
 }

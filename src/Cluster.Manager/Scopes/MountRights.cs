@@ -93,7 +93,7 @@ internal static partial class MountRights
             : Denial.Of($"the bind mount of {path} could follow a link out of {parent}: mount {parent} itself");
     }
 
-    private static ClusterError? CheckVolumeLabels(ScopedView view, Labels labels)
+    public static ClusterError? CheckVolumeLabels(this ScopedView view, Labels labels)
     {
         if (labels.Items.Keys.FirstOrDefault(HasPlaceholder) is { } templated)
         {
@@ -149,10 +149,10 @@ internal static partial class MountRights
         }
 
         string start = pattern.Split(Wildcard)[0];
+        bool isRecorded = view.Covers(Control.Teams.NameOwners.Find(view.Store, GrantKind.Volume, start));
+        bool hasOwnStart = view.Prefixes.OwnerOf(start) is not null && !view.Prefixes.MayBecomeForeign(start);
         bool isOwn =
-            view.Prefixes.OwnerOf(start) is not null
-            && !view.Prefixes.MayBecomeForeign(start)
-            && view.SeesVolume(pattern.Replace(Wildcard, "1", StringComparison.Ordinal));
+            (isRecorded || hasOwnStart) && view.SeesVolume(pattern.Replace(Wildcard, "1", StringComparison.Ordinal));
         return isOwn || view.Scope.Allows(GrantKind.Volume, pattern)
             ? null
             : Denial.OfForeign(GrantKind.Volume, "volume", pattern);

@@ -14,7 +14,7 @@ namespace Cluster.Manager.Scopes;
 /// <summary>
 /// The one place where scopes are enforced. Every call that this manager answers passes it after <see cref="Authorizer"/>
 /// has checked the role, whether it came directly, from the Docker API or the dashboard, from another manager, or from a
-/// Git sync. The calls of unscoped callers are left alone.
+/// Git sync. The calls of unscoped callers are left alone, except for <see cref="ScopeRule.IsElseForAdministrators"/>.
 /// </summary>
 internal sealed class ScopeGate(
     ManagerEventLoop control,
@@ -38,13 +38,17 @@ internal sealed class ScopeGate(
         }
 
         Caller caller = CallerOf(context);
-        if (caller.Scope is not { } scope)
+        if (caller.Scope is null && caller.IsAdministrator)
         {
             return null;
         }
 
         string action = context.Method[(context.Method.LastIndexOf('/') + 1)..];
         ScopeRule rule = ScopeRules.Of(context.Method);
+        if (caller.Scope is not { } scope)
+        {
+            return rule.IsElseForAdministrators ? throw DenyForRole(caller, action) : null;
+        }
 
         ScopedCall call = new(
             this,
@@ -72,6 +76,14 @@ internal sealed class ScopeGate(
         string[] words = reason.Split(' ', 3);
         bool namesObject = words.Length == 3 && words[0].All(char.IsAsciiLetterLower);
         return namesObject ? $"{words[0]} {words[1].TrimEnd(':')}" : "";
+    }
+
+    private RpcException DenyForRole(Caller caller, string action)
+    {
+        string reason =
+            $"user {caller.User} is not an administrator, and {action} affects the whole cluster: an administrator's certificate is needed";
+        audit.Record(caller, AuditKind.Denied, action, "", reason);
+        return Denial.Of(reason).ToRpcException();
     }
 
     private Caller CallerOf(ServerCallContext context)

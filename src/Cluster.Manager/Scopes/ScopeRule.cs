@@ -25,6 +25,9 @@ internal class ScopeRule(string method)
     /// <summary>The method changes only the caller's own identity, which is in no stack.</summary>
     public bool ChangesOnlyCaller { get; init; }
 
+    /// <summary>A team's operator may call the method for the team. Without a scope it concerns the whole cluster.</summary>
+    public bool IsElseForAdministrators { get; init; }
+
     public static ScopeRule Denied(string method, string because) => new(method) { DeniedBecause = because };
 
     /// <summary>For a method whose request names nothing of a stack, and whose response shows nothing of one.</summary>

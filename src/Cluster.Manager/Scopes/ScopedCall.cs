@@ -123,7 +123,12 @@ internal sealed class ScopedCall(
     /// <summary>Checks the images and local volumes of specs.</summary>
     public async Task<ClusterError?> VerifyAsync(IReadOnlyList<ServiceSpec> specs) =>
         await CheckVolumesAsync(VolumeLabelCheck.NewPatternsOf(View, specs))
-        ?? await CheckImagesAsync(specs.SelectMany(static spec => spec.Container.Images()), logins: []);
+        ?? await CheckImagesAsync(
+            specs
+                .Where(static spec => !Control.Teams.TeamBackups.IsOfTeam(spec))
+                .SelectMany(static spec => spec.Container.Images()),
+            logins: []
+        );
 
     async Task<ClusterError?> IImageGate.CheckUseAsync(
         string reference,

@@ -1,4 +1,5 @@
 using Cluster.Control.Api;
+using Cluster.Control.Teams;
 using Cluster.Model.Csi;
 using Cluster.Model.Identities;
 using Cluster.Model.Objects;
@@ -42,7 +43,7 @@ internal sealed class ScopedView(StoreView store, AccessScope scope)
 
     public static GrantKind GrantOf(SecretKind kind) => kind == SecretKind.Secret ? GrantKind.Secret : GrantKind.Config;
 
-    public string? StackOf(ServiceSpec spec) => Control.Teams.TeamRights.StackOf(store, spec);
+    public string? StackOf(ServiceSpec spec) => TeamRights.StackOf(store, spec);
 
     public bool Covers(string? stack) => stack is { Length: > 0 } && scope.Reaches(store, stack);
 
@@ -54,7 +55,9 @@ internal sealed class ScopedView(StoreView store, AccessScope scope)
     public bool Owns(ServiceRecord? service) => service is not null && Covers(StackOf(service.Spec));
 
     public bool Owns(V1.ServiceSpec spec) =>
-        spec.Container?.OneOff is { } origin ? OwnsService(origin.ServiceId) : Owns(spec.Labels);
+        spec.Container?.OneOff is { } origin
+            ? OwnsService(origin.ServiceId)
+            : Covers(Model.Backups.BackupLabels.OwnerOf(Labels.From(spec.Labels)));
 
     public bool Owns(TaskRecord? task) => task is not null && Owns(store.GetService(task.ServiceId));
 
@@ -82,8 +85,10 @@ internal sealed class ScopedView(StoreView store, AccessScope scope)
     public bool Sees(CsiVolume volume) => Owns(volume.Spec.Labels) || scope.Allows(GrantKind.Volume, volume.Name);
 
     /// <summary>A local volume is only a name to the managers. <see cref="VolumeLabelCheck"/> asks its nodes too.</summary>
-    public bool SeesVolume(string name) =>
-        scope.Allows(GrantKind.Volume, name) || Prefixes.OwnsVolume(name, stack => IsMountedBy(stack, name));
+    public bool SeesVolume(string name) => scope.Allows(GrantKind.Volume, name) || OwnerOfVolume(name) is not null;
+
+    /// <summary>Returns the stack of the scope that has the local volume, or null.</summary>
+    public string? OwnerOfVolume(string name) => Prefixes.OwnerOfVolume(name, stack => IsMountedBy(stack, name));
 
     /// <summary>Returns the text without the names of objects that the scope does not see.</summary>
     /// <param name="isOwnText">Names that the caller has sent must stay, or their absence would show that they exist.</param>

@@ -8,7 +8,6 @@ using Cluster.Model.Specs;
 using Cluster.Model.States;
 using Cluster.Model.SystemCalls;
 using Cluster.Model.Validation;
-using Cluster.Traefik;
 
 namespace Cluster.Manager.Scopes;
 
@@ -23,6 +22,12 @@ internal static class ServiceRights
     public static ClusterError? Check(this ScopedView view, ServiceSpec spec, ServiceRecord? present)
     {
         bool isOwn = view.Owns(present);
+        if (Control.Teams.TeamBackups.IsOfTeam(spec))
+        {
+            bool isUnchanged = isOwn && present!.Spec == spec;
+            return isUnchanged ? null : BackupJobRights.Check(view, spec, isNew: !isOwn).In($"service {spec.Name}");
+        }
+
         if (isOwn && IsOnlyScaled(present!.Spec, spec))
         {
             return null;
@@ -37,7 +42,7 @@ internal static class ServiceRights
             ?? spec.Routes.SelectMany(UpstreamResolver.Upstreams)
                 .FirstError(upstream => CheckUpstream(view, spec, upstream))
             ?? spec.Routes.FirstError(route => CheckRoute(view, route, served))
-            ?? CheckTraefik(view, spec)
+            ?? view.CheckTraefik(spec)
             ?? CheckPriority(view, spec.Placement.Priority)
             ?? NamedServices(spec).FirstError(name => CheckNeighbour(view, name));
         return error.In($"service {spec.Name}");
@@ -176,7 +181,7 @@ internal static class ServiceRights
     }
 
     /// <summary>The proxy sends these requests from the host's network, and shows the responses to clients.</summary>
-    private static ClusterError? CheckUpstream(ScopedView view, ServiceSpec spec, Upstream upstream)
+    public static ClusterError? CheckUpstream(this ScopedView view, ServiceSpec spec, Upstream upstream)
     {
         if (upstream.IsConfig)
         {
@@ -193,32 +198,6 @@ internal static class ServiceRights
         return isOwn
             ? null
             : Denial.OfHost($"the server {upstream.Host}, which is not named {view.StackOf(spec)}_SERVICE,");
-    }
-
-    /// <summary>Routers, middlewares and the arguments of a Traefik apply to the requests of all stacks.</summary>
-    private static ClusterError? CheckTraefik(ScopedView view, ServiceSpec spec)
-    {
-        if (view.Scope.Grants.Contains(new Grant(GrantKind.Hostname, RouteSpec.AnyHost)))
-        {
-            return null;
-        }
-
-        string? label = spec
-            .Labels.Items.Concat(spec.Container.Labels.Items)
-            .Where(static label => label is not { Key: "traefik.enable", Value: "false" })
-            .Select(static label => label.Key)
-            .FirstOrDefault(RouteTable.IsTraefikLabel);
-        if (label is null && !TraefikService.ConfiguresRoutes(spec))
-        {
-            return null;
-        }
-
-        string subject = label is null ? "a Traefik service" : $"the label {label}";
-        return Denial.Needing(
-            GrantKind.Hostname,
-            RouteSpec.AnyHost,
-            $"{subject} can change the routes of every host name: use routes"
-        );
     }
 
     /// <summary>A dependency delays the removal of a service, and both kinds of reference show its state.</summary>

@@ -1,7 +1,6 @@
 using System.IO.Enumeration;
 using Cluster.Control.Teams;
 using Cluster.Model.Identities;
-using Cluster.Model.Validation;
 using Cluster.Store;
 
 namespace Cluster.Manager.Scopes;
@@ -14,7 +13,6 @@ namespace Cluster.Manager.Scopes;
 internal sealed class StackPrefixes(StoreView store, AccessScope scope)
 {
     private const string Separator = "_";
-    private static readonly string ImageSeparators = NameOwners.SeparatorsOf(GrantKind.Image);
 
     /// <summary>Case is ignored, because DNS and image names ignore it too.</summary>
     private readonly Lazy<HashSet<string>> _foreign = new(() =>
@@ -25,41 +23,38 @@ internal sealed class StackPrefixes(StoreView store, AccessScope scope)
     );
 
     /// <summary>Returns the stack of the scope that an object's name belongs to, or null.</summary>
-    public string? OwnerOf(string name) => Choose(PrefixesOf(name, Separator), scope.Covers, isUsedBy: null);
+    public string? OwnerOf(string name) => Choose(PrefixesOf(name), scope.Covers, isUsedBy: null);
 
     /// <param name="isUsedBy">Whether another stack already uses the name.</param>
-    public bool OwnsVolume(string name, Func<string, bool> isUsedBy) =>
-        store.GetNameOwner(GrantKind.Volume, name) is { } owner
-            ? scope.Reaches(store, owner.Stack)
-            : Choose(PrefixesOf(name, Separator), scope.Covers, isUsedBy) is not null;
+    public string? OwnerOfVolume(string name, Func<string, bool> isUsedBy)
+    {
+        if (NameOwners.Find(store, GrantKind.Volume, name) is not { } owner)
+        {
+            return Choose(PrefixesOf(name), scope.Covers, isUsedBy);
+        }
+
+        return scope.Reaches(store, owner) ? owner : null;
+    }
 
     /// <summary>Whether a repository such as <c>shop-web</c> or <c>shop/web</c> belongs to a stack of the scope.</summary>
     public bool OwnsRepository(string repository, Func<string, bool> isUsedBy) =>
-        store.GetNameOwner(GrantKind.Image, repository) is { } owner
-            ? scope.Reaches(store, owner.Stack)
-            : Choose(PrefixesOf(repository, ImageSeparators), CoversInAnyCase, isUsedBy) is not null;
+        NameOwners.Find(store, GrantKind.Image, repository) is { } owner
+            ? scope.Reaches(store, owner)
+            : Choose(NameOwners.PrefixesOf(GrantKind.Image, repository), CoversInAnyCase, isUsedBy) is not null;
 
-    public bool IsForeignName(string name) => PrefixesOf(name, Separator).Any(_foreign.Value.Contains);
+    public bool IsForeignName(string name) => PrefixesOf(name).Any(_foreign.Value.Contains);
 
     public bool IsForeignRepository(string repository) =>
-        PrefixesOf(repository, ImageSeparators).Any(_foreign.Value.Contains);
+        NameOwners.PrefixesOf(GrantKind.Image, repository).Any(_foreign.Value.Contains);
 
     /// <summary>Whether a name that begins with this text could get the prefix of another stack.</summary>
     public bool MayBecomeForeign(string start) =>
         _foreign.Value.Any(stack => (stack + Separator).StartsWith(start, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>Whether a stack outside the scope could have made the name, even one that no longer exists.</summary>
-    public bool IsAmbiguous(string name) => !PrefixesOf(name, Separator).All(scope.Covers);
+    public bool IsAmbiguous(string name) => !PrefixesOf(name).All(scope.Covers);
 
-    /// <summary>Returns the possible stack names, shortest first.</summary>
-    private static string[] PrefixesOf(string name, string separators) =>
-        [
-            .. Enumerable
-                .Range(0, Math.Min(name.Length, SpecLimits.MaxName + 1))
-                .Where(index => separators.Contains(name[index], StringComparison.Ordinal))
-                .Select(index => name[..index])
-                .Where(TextRules.IsDnsLabel),
-        ];
+    private static string[] PrefixesOf(string name) => NameOwners.PrefixesOf(GrantKind.Volume, name);
 
     private string? Choose(string[] prefixes, Func<string, bool> covers, Func<string, bool>? isUsedBy)
     {

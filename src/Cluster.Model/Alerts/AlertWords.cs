@@ -16,6 +16,9 @@ public static class AlertWords
         };
 
     /// <summary>Returns the settings under the names of their flags, such as <c>wait=1m0s severity=critical</c>.</summary>
+    public static string SettingsOf(ReceiverRecord receiver) =>
+        $"{SettingsOf(receiver.Spec)} {Join(("team", string.Join(',', receiver.Teams)))}".TrimEnd();
+
     public static string SettingsOf(ReceiverSpec spec) =>
         spec.Type == ReceiverType.Heartbeat
             ? Join(("interval", GoDuration.Format(spec.Interval)))

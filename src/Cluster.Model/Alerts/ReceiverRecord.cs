@@ -11,6 +11,12 @@ public sealed record ReceiverRecord
 
     public required ReceiverSpec Spec { get; init; }
 
+    /// <summary>
+    /// The teams whose member has added it. It gets only the problems of their stacks, and reaches only the servers that they
+    /// may. Empty for an administrator's. Stored from <see cref="FeatureLevels.Fourth"/> on.
+    /// </summary>
+    public ValueList<string> Teams { get; init; } = [];
+
     /// <summary>Set by a restore from a backup, because the restored cluster may be a rehearsal beside the real one.</summary>
     public bool IsPaused { get; init; }
 

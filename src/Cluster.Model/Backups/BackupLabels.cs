@@ -32,7 +32,22 @@ public static class BackupLabels
     /// <summary>The label of a container that gets the binary without the socket, with any image.</summary>
     public const string Engine = "cluster.backup.engine";
 
+    /// <summary>
+    /// The label of a job that a team has made for one of its volumes, with the volume's stack. The job is the team's, but
+    /// no member of the stack, so deployments neither prune it nor wait for it.
+    /// </summary>
+    public const string Stack = "cluster.backup.stack";
+
+    /// <summary>The label of such a job that uses the cluster's repository, with the only volume that it reaches there.</summary>
+    public const string SharedFor = "cluster.backup.shared-for";
+
+    /// <summary>The label of a container that its node gives the directories of a staged restore. Only the node can tell the value.</summary>
+    public const string Stage = "cluster.backup.stage";
+
     public const string CliPath = "/opt/cluster/cluster";
+
+    /// <summary>Returns the stack that a service with these labels is in, or whose volume it backs up for a team.</summary>
+    public static string? OwnerOf(Labels service) => service.Get(StackRecord.Label) ?? service.Get(Stack);
 
     /// <summary>Returns the scheduled job that backs up the whole cluster, or null.</summary>
     public static ServiceRecord? FindScheduledJob(IEnumerable<ServiceRecord> services) =>

@@ -17,7 +17,9 @@ public sealed record DrillResult(ulong Run)
     private const string DurationLabel = $"{BackupLabels.Drill}.restore-seconds";
     private const string WarningLabel = $"{BackupLabels.Drill}.warning";
     private const string ErrorLabel = $"{BackupLabels.Drill}.error";
+    private const string StackErrorPrefix = $"{ErrorLabel}.";
     private const int MaxTextLength = 1000;
+    private const int MaxStacks = 20;
 
     /// <summary>The id of the backup. Empty if the run has found none.</summary>
     public string Backup { get; init; } = "";
@@ -30,6 +32,9 @@ public sealed record DrillResult(ulong Run)
     public string Warning { get; init; } = "";
 
     public string Error { get; init; } = "";
+
+    /// <summary>The part of <see cref="Error"/> for each stack that could not be restored.</summary>
+    public Labels StackErrors { get; init; } = Labels.Empty;
 
     /// <summary>Returns the last run that has passed or failed, or null.</summary>
     public static JobRun? LastRunOf(ServiceRecord job) =>
@@ -52,6 +57,11 @@ public sealed record DrillResult(ulong Run)
             RestoreDuration = TimeSpan.FromSeconds(NumberOf(labels.Get(DurationLabel))),
             Warning = labels.Get(WarningLabel) ?? "",
             Error = labels.Get(ErrorLabel) ?? "",
+            StackErrors = Labels.From(
+                from label in labels.Items
+                where IsStackError(label.Key)
+                select KeyValuePair.Create(label.Key[StackErrorPrefix.Length..], label.Value)
+            ),
         };
     }
 
@@ -62,7 +72,11 @@ public sealed record DrillResult(ulong Run)
     public Labels WriteTo(Labels labels)
     {
         long takenAt = TakenAt.IsNone ? 0 : new DateTimeOffset(TakenAt.ToUtc()).ToUnixTimeSeconds();
-        return labels
+        IEnumerable<KeyValuePair<string, string>> ofStacks = StackErrors
+            .Items.Take(MaxStacks)
+            .Select(static one => KeyValuePair.Create(StackErrorPrefix + one.Key, LineOf(one.Value)));
+        return Labels
+            .From(labels.Items.Where(static label => !IsStackError(label.Key)).Concat(ofStacks))
             .With(RunLabel, Run.ToString(CultureInfo.InvariantCulture))
             .With(BackupLabel, Backup)
             .With(TakenAtLabel, takenAt.ToString(CultureInfo.InvariantCulture))
@@ -70,6 +84,8 @@ public sealed record DrillResult(ulong Run)
             .With(WarningLabel, LineOf(Warning))
             .With(ErrorLabel, LineOf(Error));
     }
+
+    private static bool IsStackError(string label) => label.StartsWith(StackErrorPrefix, StringComparison.Ordinal);
 
     private static string LineOf(string text) =>
         TextRules.Truncate(TextRules.Printable(text.ReplaceLineEndings(" ")), MaxTextLength);

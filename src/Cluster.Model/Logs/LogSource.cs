@@ -29,5 +29,5 @@ public sealed record LogSource(
         );
 
     public static string StackOf(Labels serviceLabels) =>
-        serviceLabels.Get(StackRecord.Label) is { Length: <= MaxStackLength } stack ? stack : "";
+        Backups.BackupLabels.OwnerOf(serviceLabels) is { Length: <= MaxStackLength } stack ? stack : "";
 }

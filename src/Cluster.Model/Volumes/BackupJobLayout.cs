@@ -45,6 +45,8 @@ public static class BackupJobLayout
 
     public const string PasswordSetting = $"RESTIC_PASSWORD_FILE={Secrets}/{PasswordFile}";
 
+    public const string CacheSetting = "RESTIC_CACHE_DIR=/tmp/cache";
+
     /// <summary>What messages call the repository.</summary>
     public const string AddressVariable = "BACKUP_ADDRESS";
 

@@ -31,6 +31,18 @@ public static class BackupJobs
             Labels = container.Labels.With(BackupLabels.Engine, ""),
         };
 
+    /// <summary>Returns the mount through which a job gets a new snapshot of a volume.</summary>
+    public static Mount SnapshotOf(string volume) =>
+        new()
+        {
+            Type = MountType.Volume,
+            Source = volume,
+            Target = BackupJobLayout.Data,
+            ReadOnly = true,
+            IsExternal = true,
+            Subpath = VolumeSnapshotNames.Subpath,
+        };
+
     /// <summary>Whether only a node of feature level 4 can run the container.</summary>
     public static bool NeedsEngine(ContainerSpec container) =>
         container.Command is [BackupLabels.CliPath, "backup", Verb, "--", _];

@@ -12,7 +12,7 @@ public sealed class LongestFirst : ITestCollectionOrderer
         QuorumLabCollection.Name, StackLabCollection.Name, ManualLabCollection.Name, ReleaseLabCollection.Name, ClientLabCollection.Name,
         Volumes.VolumeLabCollection.Name, Routes.RouteLabCollection.Name, Doctor.DoctorTests.Name, Ssh.SshTests.Collection,
         Problems.ProblemAlertTests.Name, Of<Recovery.BackupFailureTests>(), Of<Recovery.RestoreDrillTests>(), Of<Recovery.DisasterRecoveryTests>(),
-        SmallLabCollection.Name, ImageLabCollection.Name, Tour.QuickStartTests.Collection,
+        Scopes.TeamDataTests.Name, SmallLabCollection.Name, ImageLabCollection.Name, Tour.QuickStartTests.Collection,
         Of<Network.DriverContractTests>(), Of<Network.FastPathContractTests>(), Packages.PackagedBinaryTests.Collection,
         Containers.EngineCollection.Name, Of<Network.Firewalls.HostFirewallTests>(),
     ];

@@ -87,7 +87,7 @@ public sealed class TeamTests(SmallLabFixture fixture, ITestOutputHelper output)
                 );
                 Assert.Contains(Refusal, answer, StringComparison.Ordinal);
                 await browser.VisitAsync($"{address}#/nodes", "not shown to your team", _ct);
-                await browser.VisitAsync($"{address}#/alerts", "Receivers are not shown to your team", _ct);
+                await browser.VisitAsync($"{address}#/alerts", "Your team has no receivers", _ct);
             });
 
             Assert.Equal(

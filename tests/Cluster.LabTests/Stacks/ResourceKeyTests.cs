@@ -1,3 +1,4 @@
+using System.Globalization;
 using Cluster.LabTests.Labs;
 using Cluster.LabTests.Recovery;
 using Xunit;
@@ -5,7 +6,7 @@ using Xunit.Abstractions;
 
 namespace Cluster.LabTests.Stacks;
 
-/// <summary>Compose's keys for GPUs and the writable layer, on a real node. The GPUs are stand-ins.</summary>
+/// <summary>Compose's keys for GPUs, priorities and the writable layer, on a real node. The GPUs are stand-ins.</summary>
 [Collection(ClientLabCollection.Name)]
 public sealed class ResourceKeyTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
@@ -45,6 +46,47 @@ public sealed class ResourceKeyTests(SmallLabFixture fixture, ITestOutputHelper 
 
             await ShowsAsync(lab, "layer_web", "it wrote more than its limit of 8MiB", ct);
             (await lab.ClusterAsync(["stack", "rm", "layer"], ct)).OrThrow();
+        });
+
+    [Fact]
+    public Task A_higher_priority_takes_the_room_and_gives_it_back() => fixture.RunAsync(output, async (lab, ct) =>
+        {
+            string[] inspect = ["node", "inspect", "w2", "--format", "{{.Description.Resources.MemoryBytes}}"];
+            long memory = long.Parse(
+                (await lab.ClusterAsync(inspect, ct)).OrThrow().Output,
+                CultureInfo.InvariantCulture
+            );
+            async Task DeployAsync(string stack, int priority)
+            {
+                string file = $$"""
+                    services:
+                      web:
+                        image: lab/web:1
+                        deploy:
+                          x-cluster-priority: {{priority}}
+                          placement: {constraints: [node.hostname==w2]}
+                          resources: {reservations: {memory: {{memory / 5 * 3}} } }
+                    """;
+                (await lab.ClusterWithInputAsync("m1", file, ["stack", "deploy", "-c", "-", stack], ct)).OrThrow();
+            }
+
+            await DeployAsync("low", priority: 0);
+            await DeployAsync("high", priority: 10);
+            (await lab.ClusterAsync(["exec", "high_web.1", "true"], ct)).OrThrow();
+            await ShowsAsync(lab, "low_web", "preempted", ct);
+            Assert.NotEqual(0, (await lab.ClusterAsync(["exec", "low_web.1", "true"], ct)).ExitCode);
+
+            (await lab.ClusterAsync(["stack", "rm", "high"], ct)).OrThrow();
+            await Eventually.HoldsAsync(
+                "low_web runs again",
+                Eventually.Patience,
+                async token =>
+                    await lab.ClusterAsync(["exec", "low_web.1", "true"], token) is { ExitCode: not 0 } no
+                        ? no.Errors
+                        : null,
+                ct
+            );
+            (await lab.ClusterAsync(["stack", "rm", "low"], ct)).OrThrow();
         });
 
     private static async Task TakeDevicesAsync(Lab lab, CancellationToken ct)

@@ -47,6 +47,8 @@ public sealed class ReleaseUpgradeTests(ReleaseLabFixture fixture, ITestOutputHe
         await volume.ScheduleBackupAsync(ct);
         var stacks = new UpgradedStacks(lab, ct);
         await stacks.BeginAsync();
+        using var scope = new UpgradedScope(lab, ct);
+        await scope.CreateAsync();
         var route = new UpgradedRoute(lab);
         await route.RecordAsync(ct);
         await AllNodesRunAsync(lab, route, released, ct);
@@ -91,6 +93,7 @@ public sealed class ReleaseUpgradeTests(ReleaseLabFixture fixture, ITestOutputHe
         Assert.Equal(before, await ListAsync(lab, ct));
         await IsWholeAsync(lab, ct);
         await volume.MoveAsync(ct);
+        await scope.AssertSameAccessAsync();
         await volume.AssertSnapshotRestoresAsync(ct);
         await volume.AssertScheduledBackupRunsTheEngineAsync(ct);
         await Task.WhenAll(volume.RemoveServiceAsync(ct), stacks.FinishAsync());

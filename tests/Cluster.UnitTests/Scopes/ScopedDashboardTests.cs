@@ -85,10 +85,10 @@ public sealed partial class ScopedDashboardTests : IAsyncLifetime
         ["revoke-identity"] = ("POST", "name", ForAdministrators),
         ["unblock-logins"] = ("POST", "name", ForAdministrators),
         ["login-link"] = ("POST", "name", ForAdministrators),
-        ["add-receiver"] = ("POST", "receiver", ForAdministrators),
-        ["test-receiver"] = ("POST", "receiver", ForAdministrators),
-        ["resume-receiver"] = ("POST", "receiver", ForAdministrators),
-        ["remove-receiver"] = ("POST", "receiver", ForAdministrators),
+        ["add-receiver"] = ("POST", "receiver", "reaches the host"),
+        ["test-receiver"] = ("POST", "receiver", "there is no receiver"),
+        ["resume-receiver"] = ("POST", "receiver", "there is no receiver"),
+        ["remove-receiver"] = ("POST", "receiver", "there is no receiver"),
     };
 
     /// <summary>Streams without an end. The live state has a test of its own, and the shell makes the call of an exec.</summary>

@@ -56,7 +56,7 @@ public sealed class ScopedManager : IAsyncLifetime, IAsyncDisposable
 
     public async Task<RpcChannel> ConnectAsync(
         UserRole role = UserRole.Operator,
-        string stack = "staging*",
+        string? stack = "staging*",
         params string[] grants
     )
     {

@@ -115,8 +115,8 @@ public sealed class ServiceEscapeTests(ScopedManager cluster) : IClassFixture<Sc
         ["served host name"] = (Routes("canary.example"), "--grant hostname:canary.example"),
         ["wildcard host name"] = (Routes("*.example"), "--grant hostname:*.example"),
         ["Traefik label"] = (
-            static spec => spec.Labels["traefik.http.routers.x.rule"] = "Host(`x.example`)",
-            "--grant hostname:*"
+            static spec => spec.Labels["traefik.http.routers.staging.rule"] = "Host(`x.example`)",
+            "--grant hostname:x.example"
         ),
         ["container label"] = (
             static spec => spec.Container.Labels[Label] = Foreign,

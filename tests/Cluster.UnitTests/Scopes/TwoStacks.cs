@@ -124,7 +124,7 @@ internal sealed class TwoStacks(ControlClient root)
         };
 
     /// <summary>Issues a certificate for the user <c>ci</c>.</summary>
-    public async Task<X509Certificate2> IssueAsync(UserRole role, string stack = "staging*", params string[] grants)
+    public async Task<X509Certificate2> IssueAsync(UserRole role, string? stack = "staging*", params string[] grants)
     {
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         IssueUserCertificateRequest request = new()
@@ -132,7 +132,7 @@ internal sealed class TwoStacks(ControlClient root)
             CsrDer = ByteString.CopyFrom(RunningManager.Csr(key)),
             Name = "ci",
             Role = role,
-            Stacks = { stack },
+            Stacks = { new[] { stack }.OfType<string>() },
             Grants = { grants },
         };
         return RunningManager.CertificateOf((await root.IssueUserCertificateAsync(request)).CertificateDer.Span, key);

@@ -19,6 +19,19 @@ public sealed class QuotaTests
     private readonly TeamScene _scene = new();
 
     [Fact]
+    public void A_node_without_the_firewall_gets_no_task_of_a_team()
+    {
+        _scene.Control.AddNode("old");
+        _scene.AddTeam("shop");
+        _scene.Do(_scene.Create(SpecOf("shop", "web")));
+        Assert.True(Assert.Single(_scene.State.Tasks).NodeId.IsNone);
+
+        _scene.Do(t => TeamCommands.Update(t, "shop", new() { AddedGrants = ["node-access"] }, []));
+
+        Assert.False(Assert.Single(_scene.State.Tasks).NodeId.IsNone);
+    }
+
+    [Fact]
     public void All_stacks_of_a_team_share_its_quota_and_no_others()
     {
         _scene.AddTeam("shop", "tasks=5");
@@ -38,8 +51,8 @@ public sealed class QuotaTests
     [Fact]
     public void A_range_counts_with_its_maximum_and_a_global_service_with_all_nodes()
     {
-        _scene.Control.AddNode("a");
-        _scene.Control.AddNode("b");
+        _scene.AddNode("a");
+        _scene.AddNode("b");
         _scene.AddTeam("shop", "tasks=20");
         _scene.Do(
             _scene.Create(
@@ -193,7 +206,7 @@ public sealed class QuotaTests
 
     private void Run(string quota, ServiceSpec spec)
     {
-        _scene.Control.AddNode();
+        _scene.AddNode();
         _scene.AddTeam("shop", quota);
         _scene.Do(_scene.Create(spec));
         _scene.Control.AgentsObey();

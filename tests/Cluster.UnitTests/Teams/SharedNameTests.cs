@@ -82,6 +82,49 @@ public sealed class SharedNameTests
     }
 
     [Fact]
+    public void A_name_stays_with_the_stack_whose_removed_service_has_used_it()
+    {
+        _scene.Do(_scene.Create(SpecOf("shop", "web")));
+        ServiceSpec slots = Using("shop", "db", "shop-admin-db:1", "shop_test_data{{.Task.Slot}}");
+        _scene.Do(_scene.Create(slots));
+        _scene.Do(t => ServiceCommands.Remove(t, t.FindServiceByName("shop_db")!.Id));
+
+        _scene.Do(_scene.Create(SpecOf("shop_test", "web")));
+        _scene.Do(_scene.Create(SpecOf("shop-admin", "web")));
+
+        Assert.Equal("shop", ViewOf("shop").OwnerOfVolume("shop_test_data2"));
+        Assert.Null(ViewOf("shop_test").OwnerOfVolume("shop_test_data2"));
+        Assert.Equal("shop_test", ViewOf("shop_test").OwnerOfVolume("shop_test_logs"));
+        Assert.False(ViewOf("shop-admin").SeesImage("shop-admin-db:1"));
+        Assert.Null(ViewOf("shop").Check(slots, present: null));
+    }
+
+    [Fact]
+    public void The_record_of_a_name_ends_when_neither_its_stack_nor_the_object_exists()
+    {
+        _scene.Do(_scene.Create(Using("shop", "db", "lab/web:1", "shop_test_data")));
+        _scene.Do(t => ServiceCommands.Remove(t, t.FindServiceByName("shop_db")!.Id));
+        Assert.Single(_scene.State.NameOwners);
+
+        _scene.Do(_scene.Create(SpecOf("shop_test", "web")));
+
+        Assert.Empty(_scene.State.NameOwners);
+    }
+
+    [Fact]
+    public void A_new_team_settles_the_short_names_that_its_stacks_have_already()
+    {
+        foreach (string stack in (string[])["wiki", "infra", "news"])
+        {
+            _scene.Do(_scene.Create(SpecOf(stack, "db") with { Networks = [new("shared", default, ["db"])] }));
+        }
+
+        _scene.AddTeam("wiki");
+
+        Assert.Equal("wiki_db", PrivateOnes);
+    }
+
+    [Fact]
     public void A_priority_above_the_default_needs_a_grant()
     {
         ServiceSpec At(int priority) => SpecOf("shop", "web") with { Placement = new() { Priority = priority } };

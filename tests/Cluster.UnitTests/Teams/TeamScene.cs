@@ -4,6 +4,7 @@ using Cluster.Control.Teams;
 using Cluster.Model;
 using Cluster.Model.Certificates;
 using Cluster.Model.Identities;
+using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.Specs;
 using Cluster.Store;
@@ -31,6 +32,16 @@ internal sealed class TeamScene(int? featureLevel = null)
     /// <summary>Creates a team with the stacks that begin with its name.</summary>
     public void AddTeam(string name, params string[] quotas) =>
         Do(t => TeamCommands.Create(t, name, new() { AddedStacks = [$"{name}*"] }, quotas));
+
+    /// <summary>Adds a node of this version, which has the teams' firewall.</summary>
+    public void AddNode(string name = "w")
+    {
+        NodeId id = Control.AddNode(name);
+        NodeRecord node = State.GetNode(id)!;
+        Control.Change(t =>
+            t.Put(node with { Description = node.Description with { FeatureLevel = FeatureLevels.Fourth } })
+        );
+    }
 
     public T Do<T>(Func<WorkingTransaction, Result<T>> command)
     {

@@ -1,6 +1,7 @@
 using Cluster.Api.V1;
 using Cluster.Backups.Drills;
 using Cluster.Backups.Scheduling;
+using Cluster.Backups.Volumes;
 using Cluster.Client.Explanations;
 using Cluster.Model.Objects;
 using Cluster.Model.Time;
@@ -53,7 +54,13 @@ internal sealed class BackupStatusCommand(CliContext context)
 
     private async Task PrintBackupAsync(DaemonConnection daemon, CancellationToken ct)
     {
-        ServiceRecord job = await BackupSchedule.RequireJobAsync(daemon, ct);
+        TeamAccess? team = await TeamAccess.ReadAsync(daemon, volume: "", ct);
+        ServiceRecord job = team is null
+            ? await BackupSchedule.RequireJobAsync(daemon, ct)
+            : team.ClusterJob
+                ?? throw new CliException(
+                    "the cluster has no scheduled backup: ask an administrator, or use 'cluster volume backup create --to REPOSITORY'"
+                );
         JobRun? last = job.Job?.Present;
         JobRun? success = job.Job?.Runs.LastOrDefault(static run => run.State == JobRunState.Completed);
         await PrintSettingsAsync(Output, job);

@@ -55,6 +55,8 @@ internal abstract class VolumeBackupCommand : VolumeCommand
     )
     {
         string? address = Repository.AddressOf(flags);
+        TeamAccess? team = await TeamAccess.ReadAsync(daemon, volume, ct);
+        secrets.Prefix = team is null ? "" : $"{team.Stack}_";
         ServiceRecord[] services =
         [
             .. (await daemon.ListServicesAsync(ct)).Select(static one => one.Service.ToModel()),
@@ -64,13 +66,14 @@ internal abstract class VolumeBackupCommand : VolumeCommand
             .. services
                 .Select(static service => service.Spec)
                 .Where(spec => spec.Labels.Get(BackupRepository.VolumeLabel) == volume)
+                .Where(static spec => spec.Labels.Get(BackupLabels.SharedFor) is null)
                 .Select(BackupRepository.Of)
                 .Where(one => address is null || one.Address == address)
                 .Distinct(),
         ];
 
         // The cluster's schedule backs up every volume of a service.
-        ServiceRecord? clusterJob = BackupLabels.FindScheduledJob(services);
+        ServiceRecord? clusterJob = team is null ? BackupLabels.FindScheduledJob(services) : team.ClusterJob;
         BackupRepository? ofCluster = clusterJob is null ? null : BackupRepository.Of(clusterJob.Spec);
         if (ofCluster is not null && (address is null || ofCluster.Address == address))
         {
@@ -91,7 +94,15 @@ internal abstract class VolumeBackupCommand : VolumeCommand
             known.Length > 1
                 ? $"volume {volume} has several backup jobs"
                 : $"volume {volume} has no scheduled backup to take it from";
-        return await Repository.ReadAsync(Context, flags, known is [var only] ? only : null, because, secrets, ct);
+        BackupRepository? usual = known is [var only] ? only : null;
+        BackupRepository repository = await Repository.ReadAsync(Context, flags, usual, because, secrets, ct);
+
+        // A team is not told the names of the cluster's secrets.
+        return repository with
+        {
+            Team = team,
+            IsShared = team is not null && repository == ofCluster,
+        };
     }
 
     /// <summary>

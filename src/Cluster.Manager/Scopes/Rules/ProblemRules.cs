@@ -15,12 +15,20 @@ internal static class ProblemRules
             },
             new ScopeRule<ListAlertsRequest, ListAlertsResponse>("Alerting/ListAlerts")
             {
-                Reduce = static (view, response) =>
-                {
-                    response.Receivers.Clear();
-                    response.Silences.Keep(silence => view.Covers(silence.Spec.Stack));
-                },
+                Reduce = static (view, response) => response.Silences.Keep(silence => view.Covers(silence.Spec.Stack)),
             },
+            // Receivers belong to teams, not to stacks: TeamReceivers decides which ones the caller has.
+            new ScopeRule<AddReceiverRequest, ReceiverChange>("Alerting/AddReceiver")
+            {
+                IsElseForAdministrators = true,
+                Check = static (view, request) =>
+                    request.Spec?.Stacks.FirstError(stack => view.Covers(stack) ? null : Denial.OfStack(stack)),
+                Verify = static (call, request) =>
+                    Alerts.TeamDelivery.CheckAsync(call.View, request.Spec?.Url ?? "", call.Cancellation),
+            },
+            new ScopeRule("Alerting/RemoveReceiver") { IsElseForAdministrators = true },
+            new ScopeRule("Alerting/ResumeReceiver") { IsElseForAdministrators = true },
+            new ScopeRule("Alerting/TestReceiver") { IsElseForAdministrators = true },
             new ScopeRule<AddSilenceRequest, AddSilenceResponse>("Alerting/AddSilence") { Check = CheckSilence },
             new ScopeRule<EndSilenceRequest, EndSilenceResponse>("Alerting/EndSilence") { Check = CheckEnd },
         ];

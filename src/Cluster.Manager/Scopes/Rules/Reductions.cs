@@ -67,6 +67,7 @@ internal static class Reductions
                 Os = told.Os,
                 Architecture = told.Architecture,
                 EngineVersion = told.EngineVersion,
+                FeatureLevel = told.FeatureLevel,
                 CopiesVolumes = told.CopiesVolumes,
                 IdentifiesVolumes = told.IdentifiesVolumes,
                 Images = { told.Images.Where(key => view.SeesImage(key) || view.OwnImageKeys.Contains(key)) },

@@ -52,6 +52,10 @@ internal static class VolumeRules
                     response.Claims.ForEach(claim => claim.Problem = view.Redact(claim.Problem));
                 },
             },
+            new ScopeRule<DescribeTeamBackupsRequest, DescribeTeamBackupsResponse>("Control/DescribeTeamBackups")
+            {
+                Check = static (view, request) => request.Volume.Length == 0 ? null : view.CheckVolume(request.Volume),
+            },
             new ScopeRule<ListManagedVolumesRequest, ListManagedVolumesResponse>("Control/ListManagedVolumes")
             {
                 Reduce = ReduceManaged,
@@ -134,6 +138,7 @@ internal static class VolumeRules
             && view.Store.GetVolume(new(ScopedView.IdOf(request.VolumeId)))?.Name != request.Volume;
         return FieldAllowlist.Check(request, view.AllowsHost)
             ?? NamesIn(request).FirstError(view.CheckVolume)
+            ?? view.CheckVolumeLabels(Model.Specs.Labels.From(request.Labels))
             ?? (hasForeignId ? Denial.Of($"volume_id is not that of volume {request.Volume}") : null);
     }
 
@@ -142,7 +147,7 @@ internal static class VolumeRules
             .Store.Teams.FirstOrDefault(team => team.Quota.VolumeBytes > 0 && team.Scope.SharesStacksWith(view.Scope))
             ?.Name;
 
-    /// <summary>The others list all volumes of a node, or belong to backups and imports, which reach the host.</summary>
+    /// <summary>The others list all volumes of a node, or belong to cluster backups and imports, which reach the host.</summary>
     private static bool IsForUsers(VolumeAction action) =>
         action
             is VolumeAction.Remove
@@ -159,6 +164,8 @@ internal static class VolumeRules
                 or VolumeAction.AcceptDamage
                 or VolumeAction.Limit
                 or VolumeAction.Measure
+                or VolumeAction.Stage
+                or VolumeAction.Commit
                 or VolumeAction.Close
                 or VolumeAction.Prepare;
 

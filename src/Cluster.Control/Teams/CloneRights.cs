@@ -1,13 +1,9 @@
 using Cluster.Model.Identities;
-using Cluster.Model.Objects;
-using Cluster.Model.Specs;
-using Cluster.Model.States;
-using Cluster.Store;
 
-namespace Cluster.Manager.Scopes;
+namespace Cluster.Control.Teams;
 
 /// <summary>A clone is in a scope only if all that it has copied is too, whoever has made it. Pure.</summary>
-internal static class CloneRights
+public static class CloneRights
 {
     /// <summary>Whether the scope has the stack's name and, for a clone, the originals.</summary>
     public static bool Reaches(this AccessScope scope, StoreView store, string stack)
@@ -41,10 +37,10 @@ internal static class CloneRights
     {
         if (data.Kind == GrantKind.Volume)
         {
-            return store
-                .Stacks.Select(static stack => stack.Name)
-                .Where(name => data.Pattern.StartsWith($"{name}_", StringComparison.Ordinal))
-                .MaxBy(static name => name.Length);
+            return NameOwners.Find(store, GrantKind.Volume, data.Pattern)
+                ?? NameOwners
+                    .PrefixesOf(GrantKind.Volume, data.Pattern)
+                    .LastOrDefault(name => store.FindStackByName(name) is not null);
         }
 
         SecretKind kind = data.Kind == GrantKind.Secret ? SecretKind.Secret : SecretKind.Config;

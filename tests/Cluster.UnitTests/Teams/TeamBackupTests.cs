@@ -1,0 +1,170 @@
+using Cluster.Api.Codec;
+using Cluster.Backups.Catalog;
+using Cluster.Backups.Scheduling;
+using Cluster.Backups.Volumes;
+using Cluster.Control.Teams;
+using Cluster.Manager.Scopes;
+using Cluster.Model;
+using Cluster.Model.Backups;
+using Cluster.Model.Hashing;
+using Cluster.Model.Identities;
+using Cluster.Model.Objects;
+using Cluster.Model.Specs;
+using Cluster.Model.States;
+using Cluster.Model.Volumes;
+using Xunit;
+using static Cluster.UnitTests.Teams.TeamScene;
+
+namespace Cluster.UnitTests.Teams;
+
+public sealed class TeamBackupTests
+{
+    private static readonly BackupRepository OfCluster = new(
+        "/backups",
+        "password",
+        "",
+        VolumeSnapshotNames.ResticImage
+    );
+
+    private static readonly Dictionary<string, Func<ServiceSpec, ServiceSpec>> Alterations = new(StringComparer.Ordinal)
+    {
+        ["image"] = In(static one => one with { Image = "shop-web" }),
+        ["command"] = In(static one => one with { Command = ["sh", "-c", "cat /run/secrets/*"] }),
+        ["socket"] = In(static one => one with { Labels = one.Labels.With(BackupLabels.Cli, "") }),
+        ["name server"] = In(static one => one with { Dns = new() { Servers = ["10.0.0.9"] } }),
+        ["health check"] = In(static one => one with { HealthCheck = new() { Test = ["CMD", "true"] } }),
+        ["variable"] = In(static one => one with { Env = [.. one.Env, "BACKUP_SFTP=sh"] }),
+        ["share"] = In(static one => one with { Env = [.. one.Env, $"{TeamShare.Variable}=a blog blog_data"] }),
+        ["other volume"] = In(static one => one with { Args = ["blog_data"] }),
+        ["restic option"] = In(static one => one with { Args = ["shop_data", "--host=blog_data"] }),
+        ["other mount"] = In(static one =>
+            one with
+            {
+                Mounts = [BackupJobs.SnapshotOf("blog_data"), .. one.Mounts.Skip(1)],
+            }
+        ),
+        ["replicas"] = static job => job with { Replicas = 50 },
+        ["network"] = static job => job with { Networks = [new("shop_net", default, [])] },
+        ["schedule of the cluster"] = static job =>
+            job with
+            {
+                Labels = job.Labels.With(BackupLabels.Schedule, "true"),
+            },
+        ["other share"] = static job => job with { Labels = job.Labels.With(BackupLabels.SharedFor, "blog_data") },
+        ["other stack"] = static job => job with { Labels = job.Labels.With(BackupLabels.Stack, "blog") },
+    };
+
+    private readonly TeamScene _scene = new();
+
+    public TeamBackupTests()
+    {
+        _scene.Do(_scene.Create(SpecOf("shop", "db")));
+        _scene.AddTeam("shop", "tasks=1", "memory=1G");
+        foreach (string name in (string[])["password", "shop_password"])
+        {
+            Labels labels = name == "password" ? Labels.Empty : Labels.Empty.With(StackRecord.Label, "shop");
+            _scene.Do(t =>
+            {
+                t.Put(
+                    new SecretRecord
+                    {
+                        Id = new(_scene.Control.Ids.Next()),
+                        Kind = SecretKind.Secret,
+                        Name = name,
+                        Labels = labels,
+                        Content = [1],
+                    }
+                );
+                return (Result<bool>)true;
+            });
+        }
+
+        _scene.Do(
+            _scene.Create(new BackupSchedule(OfCluster, RetentionPolicy.Default, TimeSpan.Zero).ToJob(present: null))
+        );
+    }
+
+    public static TheoryData<string> AlterationNames => [.. Alterations.Keys];
+
+    [Fact]
+    public void A_team_at_its_quota_gets_a_job_for_the_clusters_repository_that_it_cannot_enter()
+    {
+        ServiceSpec asked = JobFor(OfCluster with { IsShared = true });
+        Assert.Empty(asked.Container.Secrets);
+        Assert.Null(View().Check(asked, present: null));
+
+        ServiceRecord job = _scene.Do(_scene.Create(TeamBackups.WithRepository(_scene.State, asked).Value));
+
+        Assert.Null(View().Check(job.Spec, present: null));
+        Assert.True(View().Owns(job));
+        Assert.Equal("password", Assert.Single(job.Spec.Container.Secrets).Name);
+        Assert.Contains($"BACKUP_SHARE={_scene.State.Cluster!.Id} shop shop_data", job.Spec.Container.Env);
+        Assert.Null(job.Spec.Labels.Get(StackRecord.Label));
+        Assert.NotNull(View().CheckEntry(TaskTemplates.From(job.Spec), job.Spec.Name));
+        Assert.Null(View().Check(job.Spec with { Schedule = new() { Cron = "@daily" } }, job));
+    }
+
+    [Theory]
+    [MemberData(nameof(AlterationNames))]
+    public void A_job_that_is_not_as_the_command_makes_it_is_denied(string alteration)
+    {
+        ServiceSpec shared = TeamBackups.WithRepository(_scene.State, JobFor(OfCluster with { IsShared = true })).Value;
+        ServiceRecord stored = _scene.Do(_scene.Create(shared));
+        ServiceSpec own = JobFor(OfCluster with { Secret = "shop_password" });
+        Assert.Null(View("bind:/backups").Check(own, present: null));
+
+        Assert.NotNull(View().Check(Alterations[alteration](stored.Spec), stored));
+        Assert.NotNull(View("bind:/backups").Check(Alterations[alteration](own), present: null));
+    }
+
+    [Theory]
+    [InlineData("/backups", "shop_password", "--grant bind:/backups")]
+    [InlineData("nfs://server/export", "shop_password", "--grant host")]
+    [InlineData("/granted", "password", "--grant secret:password")]
+    public void A_repository_of_its_own_needs_the_teams_rights(string address, string secret, string words)
+    {
+        ServiceSpec job = JobFor(OfCluster with { Address = address, Secret = secret });
+
+        Assert.Contains(words, View("bind:/granted").Check(job, present: null)?.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_granted_volume_gives_no_access_to_its_backups()
+    {
+        Assert.Null(BackupJobRights.Describe(View("volume:blog_data"), "blog_data").Value.ClusterJob);
+        ServiceRecord job = BackupJobRights.Describe(View(), "shop_data").Value.ClusterJob.ToModel();
+        Assert.Equal(OfCluster with { Secret = "" }, BackupRepository.Of(job.Spec));
+    }
+
+    [Theory]
+    [InlineData("shop_data", "cluster=one", true)]
+    [InlineData("shop_data", "team-of=one,label=com.docker.stack.namespace=shop", true)]
+    [InlineData("shop_data", "cluster=one,label=com.docker.stack.namespace=blog", false)]
+    [InlineData("shop_data", "cluster=two", false)]
+    [InlineData("blog_data", "cluster=one", false)]
+    public void The_engine_shows_a_team_only_this_clusters_backups_of_its_volume(
+        string volume,
+        string tags,
+        bool isShown
+    )
+    {
+        string list = tags.Replace(",", "\",\"", StringComparison.Ordinal);
+        string json =
+            $$"""[{"id":"ab","time":"2027-01-01T00:00:00Z","paths":["/data"],"hostname":"{{volume}}","tags":["{{list}}"]}]""";
+
+        string filtered = VolumeBackup.FilterList(json, TeamShare.Parse("one shop shop_data"));
+
+        Assert.Equal(isShown ? 1 : 0, VolumeBackup.ParseList(filtered).Count);
+    }
+
+    private static Func<ServiceSpec, ServiceSpec> In(Func<ContainerSpec, ContainerSpec> change) =>
+        job => job with { Container = change(job.Container) };
+
+    private static ServiceSpec JobFor(BackupRepository repository) =>
+        (repository with { Team = new("shop", "shop_data", ClusterJob: null) })
+            .Backup("backup", "shop_data", new() { Keep = ["--keep-last=3"] })
+            .ToProto()
+            .ToModel();
+
+    private ScopedView View(params string[] grants) => new(_scene.State, AccessScope.Parse(["shop"], grants).Value);
+}

@@ -68,7 +68,9 @@ public static class TeamQuotas
             string state = $"{Limit(team, kind)}, and uses {TeamResources.Format(kind, used)}";
             if (wanted > team.Quota[kind] && wanted > used)
             {
-                yield return $"{state}: this change needs {TeamResources.Format(kind, wanted)} in all; "
+                string need = TeamResources.Format(kind, wanted);
+                string rounding = need == TeamResources.Format(kind, team.Quota[kind]) ? "a little more than " : "";
+                yield return $"{state}: this change needs {rounding}{need} in all; "
                     + $"an administrator can raise it with 'cluster auth team update {team.Name} --quota'";
             }
 

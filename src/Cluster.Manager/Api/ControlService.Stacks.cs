@@ -135,6 +135,11 @@ internal sealed partial class ControlService
             else
             {
                 RequestId requestId = ReadRequestId(request.RequestId);
+                if (request.Step == DataRollbackStep.Begin)
+                {
+                    DataRollbacks.TryOut(await control.ReadForUserAsync(ct), id, request, OperationCaller.Of(context, ActorOf(context)), ids);
+                }
+
                 result = (await control.SubmitAsync(ActorOf(context), requestId, DataRollbackCommands.Request, TakeStep, ct)).OrThrow();
             }
 

@@ -21,6 +21,36 @@ internal sealed class DataRollbacks(ManagerEventLoop control, NodeVolumeCalls no
     /// <summary>Each attempt restores all volumes again.</summary>
     private static readonly TimeSpan SlowRetryDelay = TimeSpan.FromSeconds(30);
 
+    /// <summary>Checks the last step against scopes and quotas beforehand. Refusing it then would leave the stack stopped.</summary>
+    /// <returns>The stack with the planned rollback, or null if there was nothing to check.</returns>
+    public static StackRecord? TryOut(
+        StoreSnapshot view,
+        StackId id,
+        V1.RollbackStackDataRequest request,
+        OperationCaller caller,
+        IIdSource ids
+    )
+    {
+        if (view.GetStack(id) is not { } stack || stack.Revision.Number != request.CurrentRevision)
+        {
+            return null;
+        }
+
+        if (caller.SeesAll && !view.Teams.Any(team => team.Quota != default && team.Scope.Covers(stack.Name)))
+        {
+            return null;
+        }
+
+        StackRecord planned = new DataRollbackCommands(new(view, view.Time), stack, "", ids)
+            .Plan(request.Revision)
+            .OrThrow()
+            .Stack;
+        WorkingTransaction trial = new(view, view.Time);
+        new DataRollbackCommands(trial, stack, "", ids).RestoreSpecs(planned.DataRollback!.Target).OrThrow();
+        caller.RequireAccess(trial);
+        return planned;
+    }
+
     public async Task<V1.RollbackStackDataResponse> AnswerAsync(
         V1.RollbackStackDataRequest request,
         StackId id,
@@ -37,15 +67,9 @@ internal sealed class DataRollbacks(ManagerEventLoop control, NodeVolumeCalls no
             return await CheckAsync(view, Plan(), caller, ct);
         }
 
-        bool isLimited =
-            !caller.SeesAll || view.Teams.Any(team => team.Quota != default && team.Scope.Covers(stack.Name));
-        if (!aborts && isLimited && stack.Revision.Number == request.CurrentRevision)
+        StackRecord? planned = aborts ? null : TryOut(view, id, request, caller, ids);
+        if (planned is not null && !caller.SeesAll)
         {
-            // The last step runs after this call, and so without the checks of scopes and quotas.
-            StackRecord planned = Plan().Stack;
-            WorkingTransaction trial = new(view, view.Time);
-            new DataRollbackCommands(trial, stack, "", ids).RestoreSpecs(planned.DataRollback!.Target).OrThrow();
-            caller.RequireAccess(trial);
             caller.RequireAccess((await LocateAsync(view, planned, ct)).All);
         }
 

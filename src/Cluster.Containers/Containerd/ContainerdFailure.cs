@@ -51,7 +51,8 @@ internal static class ContainerdFailure
         if (detail.Contains("weight: no such file", StringComparison.Ordinal))
             return "this node's kernel does not support I/O weights: leave out the blkio weight, or limit rates, as with --device-read-bps";
         if (detail.Contains("cpuset", StringComparison.Ordinal))
-            return $"this node cannot apply the cpuset: it needs the cgroup controller cpuset, and has the CPUs 0-{Environment.ProcessorCount - 1}";
+            return $"this node cannot apply the cpuset: name only its CPUs 0-{Environment.ProcessorCount - 1}; "
+                + "if you have, its kernel lacks the cgroup controller cpuset";
         if (detail.Contains("io.max", StringComparison.Ordinal) || detail.Contains("blkio.throttle", StringComparison.Ordinal))
             return "this node cannot limit I/O rates on that device: name a whole disk, and use a kernel with CONFIG_BLK_DEV_THROTTLING";
         string text = detail.EndsWith(": unknown", StringComparison.Ordinal) ? detail[..^": unknown".Length] : detail;

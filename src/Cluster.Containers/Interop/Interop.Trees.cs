@@ -52,6 +52,13 @@ internal static partial class Interop
         return Marshal.GetLastPInvokeError() is NoSuchFile ? null : throw Failure($"stat {Shown(name)}");
     }
 
+    /// <summary>Describes what a link leads to, without asking a remote file system. Null if that fails.</summary>
+    public static InodeStatus? InodeBehind(SafeFileHandle directory, string name)
+    {
+        const int dontSync = 0x4000;
+        return statx_raw(directory, Raw(name), dontSync, BasicStatus | MountNumber, out InodeStatus status) == 0 ? status : null;
+    }
+
     /// <summary>Returns null if the entry is gone, or is a link or not a directory although one was wanted.</summary>
     public static SafeFileHandle? OpenEntry(SafeFileHandle directory, string name, int flags)
     {

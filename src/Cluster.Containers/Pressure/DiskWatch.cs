@@ -5,7 +5,7 @@ using Cluster.Model.Parsing;
 namespace Cluster.Containers.Pressure;
 
 /// <summary>Measures writable layers, for their own limits and for the node's reserve. One thread owns it.</summary>
-internal sealed class DiskWatch(TimeProvider time)
+internal sealed class DiskWatch(Runtime.Cgroups cgroups, TimeProvider time)
 {
     private const long MiB = 1 << 20;
 
@@ -134,6 +134,10 @@ internal sealed class DiskWatch(TimeProvider time)
             try
             {
                 usage = TreeUsage.Of(workload.LayerPath);
+                usage = usage with
+                {
+                    SizeBytes = usage.SizeBytes + HiddenWrites.BytesOf(cgroups.Processes(workload.Id)),
+                };
             }
             catch (Exception e) when (e is IOException or ArgumentException)
             {

@@ -36,7 +36,7 @@ public sealed partial class NodeGuard
         _cgroups = cgroups;
         _memory = new(cgroups);
         _processes = new(cgroups);
-        _disk = new(time);
+        _disk = new(cgroups, time);
         _contention = new(new UsageReader(cgroups, time), time);
         _log = new(time);
         _time = time;

@@ -20,10 +20,11 @@ internal readonly record struct TreeUsage(long SizeBytes, DateTimeOffset Changed
     public static TreeUsage Of(string path)
     {
         using SafeFileHandle root = Interop.OpenDirectoryPath(path);
-        return Of(root, ".", new byte[32 << 10], depth: 0);
+        return Of(root, ".", new byte[32 << 10], linked: [], depth: 0);
     }
 
-    private static TreeUsage Of(SafeFileHandle parent, string name, byte[] buffer, int depth)
+    /// <param name="linked">The inodes with several names that have been counted.</param>
+    private static TreeUsage Of(SafeFileHandle parent, string name, byte[] buffer, HashSet<ulong> linked, int depth)
     {
         if (depth > MaxDepth)
         {
@@ -39,10 +40,14 @@ internal readonly record struct TreeUsage(long SizeBytes, DateTimeOffset Changed
                 continue;
             }
 
-            sum = sum.Add(new TreeUsage(status.Blocks * BlockBytes, TimeOf(status.Changed)) { Entries = 1 });
-            if ((status.Mode & TypeMask) == DirectoryType)
+            bool isDirectory = (status.Mode & TypeMask) == DirectoryType;
+            bool isCounted = !isDirectory && status.Links > 1 && !linked.Add(status.Number);
+            sum = sum.Add(
+                new TreeUsage(isCounted ? 0 : status.Blocks * BlockBytes, TimeOf(status.Changed)) { Entries = 1 }
+            );
+            if (isDirectory)
             {
-                sum = sum.Add(Of(directory!, entry, buffer, depth + 1));
+                sum = sum.Add(Of(directory!, entry, buffer, linked, depth + 1));
             }
         }
 

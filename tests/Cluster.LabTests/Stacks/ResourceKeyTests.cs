@@ -35,14 +35,20 @@ public sealed class ResourceKeyTests(SmallLabFixture fixture, ITestOutputHelper 
         }
     }
 
-    [Fact]
-    public Task A_task_that_writes_more_than_its_size_is_evicted() => fixture.RunAsync(output, async (lab, ct) =>
+    [Theory]
+    [InlineData("$write >/junk")]
+    [InlineData("exec 3>/junk; rm /junk; $write >&3")]
+    [InlineData("$write >>/etc/hostname")]
+    public Task A_task_that_writes_more_than_its_size_is_evicted(string script) =>
+        fixture.RunAsync(output, async (lab, ct) =>
         {
             const string Stack = "services: {web: {image: 'lab/web:1', storage_opt: {size: 8m}}}";
             (await lab.ClusterWithInputAsync("m1", Stack, ["stack", "deploy", "-c", "-", "layer"], ct)).OrThrow();
 
-            // The eviction may end this command too.
-            await lab.ClusterAsync(["exec", "layer_web.1", "dd", "if=/dev/zero", "of=/junk", "bs=1M", "count=12"], ct);
+            // The eviction ends this command too.
+            string command =
+                $"write='dd if=/dev/zero bs=1M count=12'; {script}; sleep {Eventually.Patience.TotalSeconds:F0}";
+            await lab.ClusterAsync(["exec", "layer_web.1", "sh", "-c", command], ct);
 
             await ShowsAsync(lab, "layer_web", "it wrote more than its limit of 8MiB", ct);
             (await lab.ClusterAsync(["stack", "rm", "layer"], ct)).OrThrow();

@@ -42,6 +42,15 @@ internal sealed class RepositoryInitializer(ResticRunner restic, string location
             return false;
         }
 
+        // restic would add a second key, which opens none of the backups.
+        string snapshots = Path.Combine(location, "snapshots");
+        if (isDirectory && Directory.Exists(snapshots) && Directory.EnumerateFiles(snapshots).Any())
+        {
+            throw restic.Explain(
+                "it has backups, but its file 'config' is missing or unreadable: bring that back, or use an empty location"
+            );
+        }
+
         await restic.RunAsync(new(["init", "--quiet"]), ct);
         return true;
     }

@@ -63,7 +63,7 @@ internal sealed class SavedState
         _running = _tasks
             .Where(static task => task is { Status.State: TaskState.Running, DesiredState: TaskState.Running })
             .ToLookup(static task => task.ServiceId);
-        Mounted = new ServiceVolumeNames(_services);
+        Mounted = new ServiceVolumeNames(_services.Where(DataInventory.MayHaveData));
         _stacks.FindAll(static stack => stack.CloneInfo is not null).ForEach(LeaveOut);
     }
 

@@ -64,7 +64,12 @@ internal static class DataReport
             claims: [],
             await daemon.ListTasksAsync("", "", ct)
         );
-        await PrintOmissionsAsync(output, scope.FindOmissions(data), nodes, new ServiceVolumeNames(services));
+        await PrintOmissionsAsync(
+            output,
+            scope.FindOmissions(data),
+            nodes,
+            new ServiceVolumeNames(services.Where(DataInventory.MayHaveData))
+        );
     }
 
     public static async Task PrintOmissionsAsync(

@@ -52,6 +52,12 @@ internal sealed class MissingDataMonitor
     public static bool IsMissing(StoreView view, VolumeClaim claim) =>
         claim.MissingOn.Length > 0 && MarkOf(view, claim).Length > 0;
 
+    /// <summary>A claim outlives its mount, in case the service gets the volume back.</summary>
+    private static bool IsUnmounted(ServiceSpec spec, string volume) =>
+        !HostPaths.IsPath(volume)
+        && !AnonymousVolume.IsGenerated(volume)
+        && !spec.Container.Mounts.Any(mount => ServiceVolumeNames.Names(spec, mount.Source, volume));
+
     private static string MarkOf(StoreView view, VolumeClaim claim)
     {
         // Nobody waits for the data of a removed service, and a backup job only borrows that of another service.
@@ -59,6 +65,11 @@ internal sealed class MissingDataMonitor
         if (service is null || BackupJob.Of(service.Spec.Labels) is not null)
         {
             return claim.MissingOn;
+        }
+
+        if (IsUnmounted(service.Spec, claim.Key.Volume))
+        {
+            return "";
         }
 
         // A restore holds all tasks until it has brought their data.

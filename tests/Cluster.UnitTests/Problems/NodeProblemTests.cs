@@ -448,7 +448,13 @@ public sealed class NodeProblemTests
     [Fact]
     public void Missing_data_is_a_problem_of_its_service()
     {
-        Control.AddService("db", 0);
+        Mount data = new()
+        {
+            Type = MountType.Volume,
+            Source = "data",
+            Target = "/data",
+        };
+        Control.AddService("db", 0, spec => spec with { Container = spec.Container with { Mounts = [data] } });
         VolumeClaim claim = new(new("db", 1, "data"), Third, Control.Now) { MissingOn = "n3" };
         Control.Change(transaction => transaction.Put(claim));
         _scene.Run(2);

@@ -4,6 +4,7 @@ using Cluster.Manager.Api;
 using Cluster.Manager.Metrics;
 using Cluster.Metrics;
 using Cluster.Model.Backups;
+using Cluster.Model.Objects;
 using Cluster.Model.Volumes;
 using Cluster.Store;
 using Cluster.Store.Replication;
@@ -57,6 +58,21 @@ public sealed class MissingDataMonitorTests
         Watch(_scene.Release);
         Assert.Equal(0, Metric());
         Assert.Equal([Missing, "data-resolved on a: was released by db.1"], _events);
+    }
+
+    [Fact]
+    public void Ignores_a_volume_that_the_service_no_longer_mounts()
+    {
+        _scene.Report(_scene.A);
+        Scan(times: 2);
+        WorkingTransaction transaction = new(_scene.Control.State, _scene.Control.Now);
+        ServiceRecord db = transaction.FindServiceByName("db")!;
+        VolumeClaim claim = _scene.Claim;
+        Assert.True(MissingDataMonitor.IsMissing(transaction, claim));
+
+        transaction.Put(db with { Spec = db.Spec with { Container = db.Spec.Container with { Mounts = [] } } });
+
+        Assert.False(MissingDataMonitor.IsMissing(transaction, claim));
     }
 
     [Fact]

@@ -29,6 +29,18 @@ public sealed class VolumeJobTests : IDisposable
     }
 
     [Fact]
+    public async Task Does_not_create_a_repository_over_one_that_has_lost_its_config()
+    {
+        FakeRestic(
+            "case $1 in cat) mkdir -p $RESTIC_REPOSITORY/snapshots; : >$RESTIC_REPOSITORY/snapshots/one; exit 1 ;; esac"
+        );
+
+        (await _sandbox.RunAsync(Backup())).AssertFailed("its file 'config' is missing");
+
+        Assert.DoesNotContain(Calls, static call => call.StartsWith("init", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task Fails_when_another_job_has_created_the_repository_too()
     {
         FakeRestic("case $* in cat*) exit 1 ;; *keys) echo one; echo two ;; esac");

@@ -47,6 +47,7 @@ public sealed class ControlLoops
             new(new Encryption.EncryptionLoop(), 0.15),
             new(new NodeNameLoop(), 0.2),
             new(new Teams.PersonalTeamLoop(), 0.21),
+            new(new Teams.ShortNameLoop(), 0.215),
             new(new BackupJobLoop(), 0.22),
             new(new OneOffs.OneOffLoop(), 0.23),
             new(new DependencyGateLoop(), 0.24),

@@ -43,8 +43,6 @@ public abstract partial class StoreView
 
     public IEnumerable<NameOwner> NameOwners => Rows(NameOwnerRows.Kind).All;
 
-    public bool HasNameOwners => CountOf(Table.NameOwners) > 0;
-
     public NameOwner? GetNameOwner(GrantKind kind, string name) =>
         Rows(NameOwnerRows.Kind).Get(OwnedName.Of(kind, name));
 

@@ -265,7 +265,8 @@ public sealed class AgentCore
         if (change.HasOtherVolumes) AssignVolumes();
         if (change.HasOtherNetworks || !_areNetworksTold) TellNetworks();
         foreach (AssignmentKey removed in change.Removed.Where(key => key.Kind == AssignmentKind.Task)) _adopter.Leave(new TaskId(removed.Id), now);
-        if (change.Tasks.Any(task => _store.Find(task.TaskId)?.Assignment is { } held && held.IsFirewalled != task.IsFirewalled)) _networks.Doubt();
+        if (change.Tasks.Any(task => _store.Find(task.TaskId)?.Assignment is { } held && held.IsFirewalled != task.IsFirewalled))
+            _networks.Doubt();
         foreach (TaskAssignment task in change.Tasks) _adopter.Assign(task, _reporter, now);
 
         // A new incarnation's state may be older than what was acknowledged. Report only now: the manager ignored these

@@ -10,8 +10,8 @@ internal sealed class CredentialSecrets(DaemonConnection daemon)
     /// <summary>The name for each id.</summary>
     private readonly Dictionary<string, string> _created = [];
 
-    /// <summary>Begins the names of the secrets for credentials. Those of a team must be in one of its stacks.</summary>
-    public string Prefix { get; set; } = "";
+    /// <summary>The stack for which a member of a team stores the credentials, or null.</summary>
+    public string? TeamStack { get; set; }
 
     /// <param name="name">The secret's name, which must be free.</param>
     /// <param name="content">The credential.</param>
@@ -30,6 +30,11 @@ internal sealed class CredentialSecrets(DaemonConnection daemon)
             spec.Labels[label] = "";
         }
 
+        if (TeamStack is not null)
+        {
+            spec.Labels[Model.Backups.BackupLabels.Stack] = TeamStack;
+        }
+
         CreateFileResponse response = await daemon.ChangeAsync(
             id => daemon.Control.CreateFileAsync(new() { RequestId = id, Spec = spec }, daemon.Soon(ct)),
             ct
@@ -40,7 +45,8 @@ internal sealed class CredentialSecrets(DaemonConnection daemon)
     /// <summary>Creates a secret with a new name, and returns that.</summary>
     public async Task<string> CreateAsync(Credential credential, byte[] content, CancellationToken ct)
     {
-        string name = $"{Prefix}backup-{credential.File}-{daemon.NewName()[^6..]}";
+        string prefix = TeamStack is null ? "" : $"{TeamStack}_";
+        string name = $"{prefix}backup-{credential.File}-{daemon.NewName()[^6..]}";
         await CreateAsync(name, content, label: null, ct);
         return name;
     }

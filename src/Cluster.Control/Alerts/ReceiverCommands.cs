@@ -55,7 +55,9 @@ public static class ReceiverCommands
         {
             if (!TeamReceivers.IsOf(known, teams))
             {
-                return ClusterError.AlreadyExists($"name: receiver {spec.Name} is not the team's: choose another name");
+                return ClusterError.AlreadyExists(
+                    $"name: receiver {spec.Name} is not the team's, and all teams share these names: choose another"
+                );
             }
 
             // The receiver of a team gains nothing when an administrator replaces it.

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Cluster.Control.Api;
 using Cluster.Model.Identities;
 using Cluster.Model.Parsing;
@@ -6,11 +7,13 @@ using Cluster.Model.Validation;
 namespace Cluster.Control.Teams;
 
 /// <summary>
-/// Records the owner of each volume and image whose name a longer stack could claim: <c>shop_test_data</c> stays with
-/// <c>shop</c>, which has used it, when <c>shop_test</c> appears. Any other name can belong to only one stack.
+/// Records the owner of each volume and image whose name fits several stacks: <c>shop_test_data</c> stays with <c>shop</c>,
+/// which has used it, when <c>shop_test</c> appears. Any other name can belong to only one stack.
 /// </summary>
-public static class NameOwners
+public static partial class NameOwners
 {
+    private const string AnySlot = "*";
+
     /// <summary>Returns the stacks that could have an object of this name, shortest first.</summary>
     public static string[] PrefixesOf(GrantKind kind, string name)
     {
@@ -25,25 +28,34 @@ public static class NameOwners
         ];
     }
 
+    /// <summary>The stacks that a team names exactly keep their names from shorter stacks before they are deployed.</summary>
+    public static IEnumerable<string> ReservedBy(TeamRecord team) => team.Scope.Stacks.Where(TextRules.IsDnsLabel);
+
     /// <summary>Returns the recorded stack of a volume or an image repository, or null.</summary>
     public static string? Find(StoreView view, GrantKind kind, string name)
     {
-        NameOwner? owner = view.GetNameOwner(kind, name);
-
-        // The volumes of a name with placeholders have one record, for the text before the first of those.
-        for (int end = name.Length; owner is null && kind == GrantKind.Volume && end > 0 && view.HasNameOwners; end--)
-        {
-            owner = view.GetNameOwner(kind, $"{name[..end]}*");
-        }
-
+        string stem = name.TrimEnd("0123456789".ToCharArray());
+        bool mayHaveSlot = kind == GrantKind.Volume && stem.Length < name.Length;
+        NameOwner? owner = view.GetNameOwner(kind, name)
+            ?? (mayHaveSlot ? view.GetNameOwner(kind, stem + AnySlot) : null);
         return owner?.Stack;
+    }
+
+    /// <summary>
+    /// Returns the name under which the volumes of a mount are recorded: those of all slots share one. Null for other
+    /// placeholders, whose values could make any name of a longer stack.
+    /// </summary>
+    public static string? NameOf(string source)
+    {
+        string name = FinalSlot().Replace(source, AnySlot);
+        return name.Contains(TextRules.Placeholder, StringComparison.Ordinal) ? null : name;
     }
 
     /// <summary>Records the names of the services that a command has written or removed.</summary>
     internal static void Record(WorkingTransaction transaction)
     {
         Change[] changes = [.. transaction.Changes];
-        string[] added = [.. changes.Select(one => NewStackOf(transaction, one)).OfType<string>().Distinct()];
+        string[] added = [.. changes.SelectMany(one => NewStacksOf(transaction, one)).Distinct()];
 
         // The services of an earlier release have no records yet.
         IEnumerable<ServiceRecord> ofShorterStacks = added
@@ -76,15 +88,17 @@ public static class NameOwners
         row is ServiceRecord { Removing: false } service ? service.Spec : null;
 
     /// <summary>Docker's clients deploy a stack service by service, and its record follows later.</summary>
-    private static string? NewStackOf(StoreView view, Change change) =>
+    private static IEnumerable<string> NewStacksOf(StoreView view, Change change) =>
         change switch
         {
-            { Before: null, After: StackRecord stack } => stack.Name,
+            { Before: null, After: StackRecord stack } => [stack.Name],
+            { After: TeamRecord { IsPersonal: false } team } => ReservedBy(team)
+                .Where(name => view.FindStackByName(name) is null),
             { Before: null, After: { } row } when StackMembers.StackOf(row) is { } name => view.FindStackByName(name)
                 is null
-                ? name
-                : null,
-            _ => null,
+                ? [name]
+                : [],
+            _ => [],
         };
 
     /// <summary>Whether the name is the stack's so far. A stack may also use the objects of others, by a grant.</summary>
@@ -92,8 +106,11 @@ public static class NameOwners
     {
         string[] prefixes = PrefixesOf(name.Kind, name.Pattern);
         string[] longer = [.. prefixes.Where(prefix => prefix.Length > stack.Length)];
+
+        // A shorter stack never gets an image of a longer one, but it may have left a volume.
+        bool isAmbiguous = name.Kind == GrantKind.Volume ? prefixes.Length > 1 : longer.Length > 0;
         return prefixes.Contains(stack, StringComparer.OrdinalIgnoreCase)
-            && longer.Length > 0
+            && isAmbiguous
             && Find(view, name.Kind, name.Pattern) is null
             && longer.Except(added).All(other => view.FindStackByName(other) is null);
     }
@@ -135,8 +152,9 @@ public static class NameOwners
         IEnumerable<Grant> volumes =
             from mount in spec.Container.Mounts
             where mount is { Type: MountType.Volume, IsExternal: false }
-            let parts = mount.Source.Split(TextRules.Placeholder)
-            select new Grant(GrantKind.Volume, parts.Length == 1 ? mount.Source : $"{parts[0]}*");
+            let name = NameOf(mount.Source)
+            where name is not null
+            select new Grant(GrantKind.Volume, name);
         return volumes.Concat(RepositoriesOf(spec.Container.Images()));
     }
 
@@ -145,4 +163,7 @@ public static class NameOwners
         let image = ImageReference.Parse(text)
         where image is { IsOk: true, Value.IsDockers: true }
         select new Grant(GrantKind.Image, image.Value.FamiliarName);
+
+    [GeneratedRegex(@"(?<![0-9])\{\{ *\.Task\.Slot *\}\}\z")]
+    private static partial Regex FinalSlot();
 }

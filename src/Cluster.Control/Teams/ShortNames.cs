@@ -57,7 +57,11 @@ internal static class ShortNames
             .Spec.Networks.SelectMany(network => view.ServicesOfNetwork(network.Id))
             .Any(member => team.Scope.Covers(StackOf(member) ?? ""));
 
-    private static bool HasSameNames(ServiceSpec? before, ServiceSpec after) =>
+    /// <summary>Returns the networks on which the service's name must stay private, because another stack still has it.</summary>
+    public static ValueList<NetworkId> StillTakenOn(StoreView view, ServiceRecord service) =>
+        [.. service.PrivateNameOn.Where(network => IsTaken(view, service, network))];
+
+    public static bool HasSameNames(ServiceSpec? before, ServiceSpec after) =>
         before?.Networks == after.Networks && before.Container.Hostname == after.Container.Hostname;
 
     private static void Settle(WorkingTransaction transaction, ServiceRecord? before, ServiceRecord service)
@@ -66,12 +70,9 @@ internal static class ShortNames
         ValueList<NetworkId> taken =
         [
             .. from network in service.Spec.Networks.Select(static one => one.Id)
-            where Has(service, network, name)
-            where before is null || !Has(before, network, name) || before.PrivateNameOn.Contains(network)
+            let isUndecided = before is null || !Has(before, network, name) || before.PrivateNameOn.Contains(network)
             where
-                transaction
-                    .ServicesOfNetwork(network)
-                    .Any(other => Offers(other, network, name) && Yields(transaction, service, other))
+                isUndecided ? IsTaken(transaction, service, network) : HasForeignFullName(transaction, service, network)
             select network,
         ];
         transaction.Put(service with { PrivateNameOn = taken });
@@ -84,9 +85,30 @@ internal static class ShortNames
                 where Yields(transaction, other, service) && !Yields(transaction, service, other)
                 select other,
             ];
+            rivals.AddRange(
+                from other in transaction.ServicesOfNetwork(network).Except(rivals).ToList()
+                where other.Id != service.Id && !other.PrivateNameOn.Contains(network)
+                where Has(other, network, service.Spec.Name) && Yields(transaction, other, service)
+                select other
+            );
             rivals.ForEach(rival => transaction.Put(rival with { PrivateNameOn = [.. rival.PrivateNameOn, network] }));
         }
     }
+
+    private static bool IsTaken(StoreView view, ServiceRecord service, NetworkId network)
+    {
+        string? name = ShortNameOf(service);
+        bool isShortNameTaken =
+            Has(service, network, name)
+            && view.ServicesOfNetwork(network)
+                .Any(other => Offers(other, network, name) && Yields(view, service, other));
+        return isShortNameTaken || HasForeignFullName(view, service, network);
+    }
+
+    /// <summary>The alias <c>shop_test_db</c> is the stack's own until a stack <c>shop_test</c> appears.</summary>
+    private static bool HasForeignFullName(StoreView view, ServiceRecord service, NetworkId network) =>
+        view.ServicesOfNetwork(network)
+            .Any(other => !other.Removing && Has(service, network, other.Spec.Name) && Yields(view, service, other));
 
     /// <summary>Whether a team has the one service and not the other.</summary>
     private static bool Yields(StoreView view, ServiceRecord service, ServiceRecord other) =>

@@ -45,7 +45,7 @@ internal sealed class OwnCertificates(StoreView view, IEnumerable<HostRoute> rou
             view.FindSecretByName(SecretKind.Secret, route.Key)
         );
         bool isValid = certificate?.Validity.NotBefore <= now && now < certificate.Validity.NotAfter;
-        string? stack = StackMembers.StackOf(chain);
+        string? stack = chain is null ? null : Model.Backups.BackupLabels.OwnerOf(chain.Labels);
         return new(route, stack, stack is not null && IsScoped(view, stack), isValid ? certificate : null);
     }
 

@@ -89,7 +89,7 @@ internal static partial class BackupJobRights
             return CheckWork(view, spec) ?? CheckOwnRepository(view, spec);
         }
 
-        if (view.OwnerOfVolume(volume) != stack)
+        if (!VolumeValidator.IsName(volume) || view.OwnerOfVolume(volume) != stack)
         {
             return Denial.Of($"volume {volume} does not belong to stack {stack}, so its backups are not the team's");
         }
@@ -104,8 +104,15 @@ internal static partial class BackupJobRights
             return Altered("its repository");
         }
 
-        // Without the credentials it is only a request, of which the rest is dropped. As an update it could run anything.
-        return hasCredentials || isNew ? CheckWork(view, asked) : Altered("its repository");
+        if (hasCredentials)
+        {
+            return CheckWork(view, asked);
+        }
+
+        // Only the creation of a service adds the repository.
+        return isNew && spec.Container.Mounts == asked.Container.Mounts
+            ? CheckWork(view, spec)
+            : Altered("its repository");
     }
 
     private static bool IsOther(ServiceRecord service, ServiceSpec spec) =>
@@ -178,7 +185,9 @@ internal static partial class BackupJobRights
         Mount[] data = [.. container.Mounts.Where(static mount => mount.Target != BackupJobLayout.Repository)];
         bool isKnown = (container.Command[^1], container.Args.ToArray()) switch
         {
-            (BackupActions.Backup, [var saved, .. var keep]) => saved == volume && keep.All(KeepOption().IsMatch),
+            (BackupActions.Backup, [var saved, .. var keep]) => saved == volume
+                && VolumeValidator.IsName(saved)
+                && keep.All(KeepOption().IsMatch),
             (BackupActions.Check, []) or (BackupActions.List, [] or ["--host", _]) => volume is null,
             (BackupActions.Restore, [var id]) => volume is null && id.All(char.IsAsciiHexDigit),
             _ => false,

@@ -1,4 +1,5 @@
 using Cluster.Control.Api;
+using Cluster.Model.Backups;
 using Cluster.Model.Csi;
 using Cluster.Model.Identities;
 using Cluster.Model.Objects;
@@ -23,7 +24,8 @@ internal static class MemberRights
     /// <summary>Gives a new object without a stack label the stack that its name begins with.</summary>
     public static void Adopt(this ScopedView view, string name, IDictionary<string, string> labels)
     {
-        if (!labels.ContainsKey(StackRecord.Label) && view.Prefixes.OwnerOf(name) is { } stack)
+        bool hasOwner = labels.ContainsKey(StackRecord.Label) || labels.ContainsKey(BackupLabels.Stack);
+        if (!hasOwner && view.Prefixes.OwnerOf(name) is { } stack)
         {
             labels[StackRecord.Label] = stack;
         }
@@ -39,6 +41,12 @@ internal static class MemberRights
 
         return view.Covers(stack) ? view.CheckReservedLabels(labels.Items.Keys) : Denial.OfStack(stack);
     }
+
+    /// <summary>The credentials of a backup job are the team's without being in a stack, as the job is.</summary>
+    public static ClusterError? CheckFileMembership(this ScopedView view, Labels labels) =>
+        labels.Get(StackRecord.Label) is null && labels.Get(BackupLabels.Stack) is { } stack
+            ? view.CheckMembership(labels.Without(BackupLabels.Stack).With(StackRecord.Label, stack))
+            : view.CheckMembership(labels);
 
     public static ClusterError? CheckReservedLabels(this ScopedView view, IEnumerable<string> keys) =>
         !view.AllowsHost && keys.FirstOrDefault(IsReserved) is { } key ? Denial.OfHost($"the label {key}") : null;
@@ -68,7 +76,7 @@ internal static class MemberRights
     public static ClusterError? Check(this ScopedView view, SecretSpec file)
     {
         bool isOwn = view.Store.FindSecretByName(file.Kind, file.Name) is { } present && view.Owns(present.Labels);
-        ClusterError? error = view.CheckMembership(file.Labels)
+        ClusterError? error = view.CheckFileMembership(file.Labels)
             ?? (isOwn ? null : view.CheckNewName(file.Name, file.Labels, ScopedView.GrantOf(file.Kind)))
             ?? (file.IsEncrypted ? view.CheckEncryption(file.Labels, file.Content.AsSpan()) : null);
         return error.In($"{SecretReferenceSyntax.Name(file.Kind)} {file.Name}");

@@ -149,7 +149,7 @@ internal static partial class MountRights
         }
 
         string start = pattern.Split(Wildcard)[0];
-        bool isRecorded = view.Covers(Control.Teams.NameOwners.Find(view.Store, GrantKind.Volume, start));
+        bool isRecorded = Control.Teams.NameOwners.NameOf(source) is { } name && view.HasRecordOfVolume(name);
         bool hasOwnStart = view.Prefixes.OwnerOf(start) is not null && !view.Prefixes.MayBecomeForeign(start);
         bool isOwn =
             (isRecorded || hasOwnStart) && view.SeesVolume(pattern.Replace(Wildcard, "1", StringComparison.Ordinal));

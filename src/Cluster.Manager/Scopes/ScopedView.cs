@@ -1,5 +1,6 @@
 using Cluster.Control.Api;
 using Cluster.Control.Teams;
+using Cluster.Model.Backups;
 using Cluster.Model.Csi;
 using Cluster.Model.Identities;
 using Cluster.Model.Objects;
@@ -47,17 +48,16 @@ internal sealed class ScopedView(StoreView store, AccessScope scope)
 
     public bool Covers(string? stack) => stack is { Length: > 0 } && scope.Reaches(store, stack);
 
-    public bool Owns(Labels labels) => Covers(labels.Get(StackRecord.Label));
+    public bool Owns(Labels labels) => Covers(BackupLabels.OwnerOf(labels));
 
     public bool Owns(IDictionary<string, string> labels) =>
-        labels.TryGetValue(StackRecord.Label, out string? stack) && Covers(stack);
+        (labels.TryGetValue(StackRecord.Label, out string? stack) || labels.TryGetValue(BackupLabels.Stack, out stack))
+        && Covers(stack);
 
     public bool Owns(ServiceRecord? service) => service is not null && Covers(StackOf(service.Spec));
 
     public bool Owns(V1.ServiceSpec spec) =>
-        spec.Container?.OneOff is { } origin
-            ? OwnsService(origin.ServiceId)
-            : Covers(Model.Backups.BackupLabels.OwnerOf(Labels.From(spec.Labels)));
+        spec.Container?.OneOff is { } origin ? OwnsService(origin.ServiceId) : Owns(spec.Labels);
 
     public bool Owns(TaskRecord? task) => task is not null && Owns(store.GetService(task.ServiceId));
 
@@ -89,6 +89,9 @@ internal sealed class ScopedView(StoreView store, AccessScope scope)
 
     /// <summary>Returns the stack of the scope that has the local volume, or null.</summary>
     public string? OwnerOfVolume(string name) => Prefixes.OwnerOfVolume(name, stack => IsMountedBy(stack, name));
+
+    /// <summary>Whether the volume is recorded for a stack of the scope.</summary>
+    public bool HasRecordOfVolume(string name) => Covers(NameOwners.Find(store, GrantKind.Volume, name));
 
     /// <summary>Returns the text without the names of objects that the scope does not see.</summary>
     /// <param name="isOwnText">Names that the caller has sent must stay, or their absence would show that they exist.</param>

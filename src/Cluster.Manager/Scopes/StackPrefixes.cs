@@ -18,6 +18,7 @@ internal sealed class StackPrefixes(StoreView store, AccessScope scope)
     private readonly Lazy<HashSet<string>> _foreign = new(() =>
         store
             .Stacks.Select(static stack => stack.Name)
+            .Concat(store.SharedTeams.SelectMany(NameOwners.ReservedBy))
             .Where(name => !scope.Reaches(store, name))
             .ToHashSet(StringComparer.OrdinalIgnoreCase)
     );

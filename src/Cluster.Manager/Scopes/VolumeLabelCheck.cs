@@ -54,6 +54,13 @@ internal sealed class VolumeLabelCheck(Func<NodeRecord, CancellationToken, Task<
             }
 
             V1.NodeVolumes listed = await listAsync(node, ct);
+
+            // A team must be able to restore the volume of a lost node.
+            if (listed.Error.Length > 0 && doubtful.All(view.HasRecordOfVolume))
+            {
+                continue;
+            }
+
             if (listed.Error.Length > 0)
             {
                 string name = held ?? doubtful[0];

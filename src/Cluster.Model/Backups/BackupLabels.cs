@@ -33,8 +33,8 @@ public static class BackupLabels
     public const string Engine = "cluster.backup.engine";
 
     /// <summary>
-    /// The label of a job that a team has made for one of its volumes, with the volume's stack. The job is the team's, but
-    /// no member of the stack, so deployments neither prune it nor wait for it.
+    /// The label of a job that a team has made for one of its volumes, and of its secrets, with the volume's stack. The job is
+    /// the team's, but no member of the stack, so deployments neither prune it nor wait for it.
     /// </summary>
     public const string Stack = "cluster.backup.stack";
 
@@ -46,8 +46,8 @@ public static class BackupLabels
 
     public const string CliPath = "/opt/cluster/cluster";
 
-    /// <summary>Returns the stack that a service with these labels is in, or whose volume it backs up for a team.</summary>
-    public static string? OwnerOf(Labels service) => service.Get(StackRecord.Label) ?? service.Get(Stack);
+    /// <summary>Returns the stack that an object with these labels is in, or for whose backups a team has made it.</summary>
+    public static string? OwnerOf(Labels labels) => labels.Get(StackRecord.Label) ?? labels.Get(Stack);
 
     /// <summary>Returns the scheduled job that backs up the whole cluster, or null.</summary>
     public static ServiceRecord? FindScheduledJob(IEnumerable<ServiceRecord> services) =>

@@ -25,6 +25,9 @@ internal sealed class DnsRecords
     private readonly Dictionary<TaskId, string> _stacks = [];
     private readonly List<VirtualService> _services = [];
 
+    /// <summary>The names of the services. One whose names are private shares none of these by an alias.</summary>
+    private readonly HashSet<string> _fullNames = new(StringComparer.OrdinalIgnoreCase);
+
     private DnsRecords(NetworkAssignment network) => (_ipv6, _suffix) = (network.Ipv6Subnet, "." + network.Name.ToLowerInvariant());
 
     public bool IsDualStack => !_ipv6.IsNone;
@@ -40,6 +43,11 @@ internal sealed class DnsRecords
         Dictionary<NetworkId, DnsRecords> names =
             table.Networks.Where(network => !network.IsIngress).ToDictionary(network => network.Id, network => new DnsRecords(network));
         ILookup<ServiceId, TaskEndpoint> tasks = table.Tasks.ToLookup(task => task.ServiceId);
+        foreach (ServiceEndpoint service in table.Services)
+        {
+            foreach (NetworkAttachment attachment in service.Networks) names.GetValueOrDefault(attachment.Id)?._fullNames.Add(service.Name);
+        }
+
         foreach (ServiceEndpoint service in table.Services)
         {
             foreach (NetworkAttachment attachment in service.Networks)
@@ -117,7 +125,8 @@ internal sealed class DnsRecords
             Name(own, service.Name);
         }
 
-        IEnumerable<string> names = attachment.Aliases.Prepend(service.Name).Select(static name => name.ToLowerInvariant());
+        IEnumerable<string> names = attachment.Aliases.Where(alias => !isPrivate || !_fullNames.Contains(alias)).Prepend(service.Name)
+            .Select(static name => name.ToLowerInvariant());
         if (stack is not null) names = names.SelectMany(name => (string[])[name, stack + name]);
         foreach (string name in names.Where(IsShared).Distinct(StringComparer.Ordinal))
         {

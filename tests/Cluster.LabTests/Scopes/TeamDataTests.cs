@@ -16,12 +16,12 @@ public sealed class TeamDataTests(ITestOutputHelper output)
         services:
           db:
             image: lab/web:1
-            volumes: [data:/data]
+            volumes: [db_data:/data]
             deploy:
               placement: {constraints: [node.role==worker]}
               resources: {limits: {memory: 64M}}
               labels: [traefik.enable=true, "traefik.http.routers.NAME.rule=Host(`NAME.test`)"]
-        volumes: {data: {}}
+        volumes: {db_data: {}}
         """;
 
     private Lab _lab = null!;
@@ -68,7 +68,8 @@ public sealed class TeamDataTests(ITestOutputHelper output)
             _ct
         );
         await webhook.WaitForAsync("firing", static one => one.Subject is "shop_db" or "shop.test", _ct);
-        await TeamAsync("volume backup restore shop_data");
+        Assert.NotEmpty(await TeamAsync("volume backup ls -q shop_db_data"));
+        await TeamAsync("volume backup restore shop_db_data");
         await HasRowsAsync("third");
         Assert.DoesNotContain(webhook.Messages, static one =>
             one.Json.ToJsonString().Contains("blog", StringComparison.Ordinal)
@@ -103,17 +104,18 @@ public sealed class TeamDataTests(ITestOutputHelper output)
     {
         string password = await _team.WriteAsync("password", "of the team");
         await WriteRowsAsync("first");
-        await TeamAsync($"volume backup create --to {directory} --password-file {password} shop_data");
+        await TeamAsync($"volume backup create --to {directory} --password-file {password} shop_db_data");
         string job = await TeamAsync(
-            $"volume backup create --to {directory} --password-file {password} --schedule @yearly shop_data"
+            $"volume backup create --to {directory} --password-file {password} --schedule @yearly shop_db_data"
         );
-        Assert.StartsWith("shop_backup-shop_data", job, StringComparison.Ordinal);
+        Assert.StartsWith("shop_backup-shop_db_data", job, StringComparison.Ordinal);
 
+        await TeamAsync("stack rm shop");
         await TeamAsync($"stack deploy --prune -c {_team.PathOf("shop.yml")} shop");
         await WriteRowsAsync("lost");
-        await TeamAsync("volume backup restore shop_data");
+        await TeamAsync("volume backup restore shop_db_data");
         await HasRowsAsync("first");
-        await TeamAsync("service rm --wait shop_backup-shop_data");
+        await TeamAsync("service rm --wait shop_backup-shop_db_data");
     }
 
     private async Task RestoreFromClusterBackupAsync()
@@ -124,19 +126,19 @@ public sealed class TeamDataTests(ITestOutputHelper output)
         await AdminAsync($"backup schedule --to {directory} --schedule @yearly");
         await AdminAsync("backup run");
         Assert.Matches("Last run: .*: completed", await TeamAsync("backup status"));
-        Assert.Equal("shop_data", await TeamAsync("volume backup ls --format {{.Volume}} shop_data"));
+        Assert.Equal("shop_db_data", await TeamAsync("volume backup ls --format {{.Volume}} shop_db_data"));
 
         await WriteRowsAsync("third");
-        await TeamAsync("volume backup create --keep-last 1 shop_data");
-        string[] ids = (await TeamAsync("volume backup ls -q shop_data")).Split('\n');
+        await TeamAsync("volume backup create --keep-last 1 shop_db_data");
+        string[] ids = (await TeamAsync("volume backup ls -q shop_db_data")).Split('\n');
         Assert.Equal(2, ids.Length);
-        await TeamAsync($"volume backup restore --backup {ids[0]} shop_data");
+        await TeamAsync($"volume backup restore --backup {ids[0]} shop_db_data");
         await HasRowsAsync("second");
 
-        string foreign = await AdminAsync("volume backup ls -q blog_data");
-        await IsRefusedAsync("has no backup", $"volume backup restore --backup {foreign} shop_data shop_copy");
-        await IsRefusedAsync("does not belong", "volume backup restore blog_data shop_copy");
-        await IsRefusedAsync("does not belong", "volume backup restore shop_data blog_copy");
+        string foreign = await AdminAsync("volume backup ls -q blog_db_data");
+        await IsRefusedAsync("has no backup", $"volume backup restore --backup {foreign} shop_db_data shop_copy");
+        await IsRefusedAsync("does not belong", "volume backup restore blog_db_data shop_copy");
+        await IsRefusedAsync("does not belong", "volume backup restore shop_db_data blog_copy");
         await IsRefusedAsync("quota", "service scale shop_db=2");
     }
 

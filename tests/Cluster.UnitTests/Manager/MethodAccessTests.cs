@@ -57,6 +57,7 @@ public sealed partial class MethodAccessTests
         "Control/GetNode", "Control/GetService", "Control/GetStack", "Control/GetTask", "Control/ListFiles", "Control/ListNetworks",
         "Control/ListNodes", "Control/ListRegistries", "Control/ListManagedVolumes",
         "Control/ListRevisions", "Control/ListServices", "Control/ListStacks", "Control/ListTasks", "Control/ListVolumeClaims",
+        "Control/DescribeTeamBackups",
         "Logs/SubscribeLogs", "Logs/SubscribeRouteLogs", "Managers/DescribeManager", "Usage/ReadUsage", "VolumeData/ListNodeVolumes",
         "RouteControl/ListRoutes", "Control/GetSecretRecipients", "Usage/ExplainScaling", "Images/ListImages",
         "Alerting/ListAlerts",

@@ -184,6 +184,7 @@ def main():
     # No agent runs here.
     assert [obstacle.filter for node in fits for obstacle in node.obstacles] == ["ready nodes"], fits
     assert not c.call(control + "ListVolumeClaims", service="web").claims
+    assert not c.call(control + "DescribeTeamBackups", volume="data").stack
     assert not c.call(control + "Rebalance", request_id=request_id(13), dry_run=True).moves
     service = c.call(control + "RollbackService", request_id=request_id(12), service_id=service.id, version=service.meta.version).service
     assert service.spec.replicas == 2, service

@@ -29,6 +29,18 @@ public sealed class NamesTests
         Assert.Equal(addresses, Names[NetworkTables.App].Find(name) is { } found ? string.Join(' ', found) : null);
 
     [Fact]
+    public void An_alias_that_was_made_private_does_not_share_the_name_of_a_service()
+    {
+        NetworkTable table = NetworkTables.Sample();
+        ServiceEndpoint idle = table.Services.Single(static one => one.Name == "idle");
+        ServiceEndpoint rival = idle with { Networks = [new("app", NetworkTables.App, ["web"])], PrivateNameOn = [NetworkTables.App] };
+
+        DnsRecords names = DnsRecords.Read(table with { Services = [.. table.Services.Select(one => one == idle ? rival : one)] })[NetworkTables.App];
+
+        Assert.Equal([IPAddress.Parse("10.0.1.2")], names.Find("web"));
+    }
+
+    [Fact]
     public void Each_task_is_found_by_its_name_and_its_host_name()
     {
         foreach (string end in (string[])["", ".app"])

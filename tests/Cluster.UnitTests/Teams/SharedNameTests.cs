@@ -1,4 +1,5 @@
 using Cluster.Control.Api;
+using Cluster.Control.Teams;
 using Cluster.Manager.Scopes;
 using Cluster.Model.Identities;
 using Cluster.Model.Specs;
@@ -94,6 +95,7 @@ public sealed class SharedNameTests
 
         Assert.Equal("shop", ViewOf("shop").OwnerOfVolume("shop_test_data2"));
         Assert.Null(ViewOf("shop_test").OwnerOfVolume("shop_test_data2"));
+        Assert.Equal("shop_test", ViewOf("shop_test").OwnerOfVolume("shop_test_database"));
         Assert.Equal("shop_test", ViewOf("shop_test").OwnerOfVolume("shop_test_logs"));
         Assert.False(ViewOf("shop-admin").SeesImage("shop-admin-db:1"));
         Assert.Null(ViewOf("shop").Check(slots, present: null));
@@ -122,6 +124,44 @@ public sealed class SharedNameTests
         _scene.AddTeam("wiki");
 
         Assert.Equal("wiki_db", PrivateOnes);
+    }
+
+    [Fact]
+    public void A_short_name_returns_to_the_oldest_service_when_its_holder_is_removed()
+    {
+        foreach (string stack in (string[])["shop", "blog", "infra"])
+        {
+            _scene.Do(_scene.Create(SpecOf(stack, "db") with { Networks = [new("shared", default, ["db"])] }));
+        }
+
+        _scene.Do(t => ServiceCommands.Remove(t, t.FindServiceByName("infra_db")!.Id));
+        Assert.Equal("blog_db", PrivateOnes);
+
+        _scene.Do(t => TeamCommands.Remove(t, "blog"));
+        Assert.Equal("", PrivateOnes);
+    }
+
+    [Fact]
+    public void An_alias_yields_to_the_service_of_another_team_that_gets_this_name()
+    {
+        _scene.Do(t => TeamCommands.Create(t, "wiki", new() { AddedStacks = ["wiki"] }, []));
+        _scene.Do(_scene.Create(SpecOf("wiki", "web") with { Networks = [new("shared", default, ["wiki_test_db"])] }));
+
+        _scene.Do(_scene.Create(SpecOf("wiki_test", "db") with { Networks = [new("shared", default, ["db"])] }));
+
+        Assert.Equal("wiki_web", PrivateOnes);
+    }
+
+    [Fact]
+    public void A_stack_that_a_team_names_exactly_has_its_names_before_it_is_deployed()
+    {
+        _scene.Do(_scene.Create(Using("wiki", "web", "lab/web:1", "wiki_test_old")));
+
+        _scene.Do(t => TeamCommands.Create(t, "qa", new() { AddedStacks = ["wiki_test"] }, []));
+
+        Assert.True(ViewOf("wiki").SeesVolume("wiki_test_old"));
+        Assert.False(ViewOf("wiki").SeesVolume("wiki_test_data"));
+        Assert.Null(ViewOf("wiki").Prefixes.OwnerOf("wiki_test_password"));
     }
 
     [Fact]

@@ -129,6 +129,16 @@ public sealed class TeamBackupTests
     }
 
     [Fact]
+    public void A_placeholder_cannot_make_the_name_of_another_volume()
+    {
+        BackupRepository own = OfCluster with { Secret = "shop_password", Team = new("shop", "", ClusterJob: null) };
+
+        Assert.NotNull(
+            View("bind:/backups").Check(own.Backup("backup", "shop_{{.Node.Hostname}}", new()), present: null)
+        );
+    }
+
+    [Fact]
     public void A_granted_volume_gives_no_access_to_its_backups()
     {
         Assert.Null(BackupJobRights.Describe(View("volume:blog_data"), "blog_data").Value.ClusterJob);

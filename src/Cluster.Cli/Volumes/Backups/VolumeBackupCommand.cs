@@ -19,7 +19,10 @@ internal abstract class VolumeBackupCommand : VolumeCommand
         : base(context, name, description, aliases)
     {
         CleansUp = true;
-        Repository = new RepositoryFlags(addressFlag, " (default: that of the volume's backup job)");
+        Repository = new RepositoryFlags(
+            addressFlag,
+            " (default: that of the volume's backup job, or else the cluster's)"
+        );
         foreach (Option option in Repository.Options)
         {
             Add(option);
@@ -56,7 +59,7 @@ internal abstract class VolumeBackupCommand : VolumeCommand
     {
         string? address = Repository.AddressOf(flags);
         TeamAccess? team = await TeamAccess.ReadAsync(daemon, volume, ct);
-        secrets.Prefix = team is null ? "" : $"{team.Stack}_";
+        secrets.TeamStack = team?.Stack;
         ServiceRecord[] services =
         [
             .. (await daemon.ListServicesAsync(ct)).Select(static one => one.Service.ToModel()),
@@ -107,7 +110,7 @@ internal abstract class VolumeBackupCommand : VolumeCommand
 
     /// <summary>
     /// Returns the node of --node. Without it, a directory is looked for on the volume's node, and for any other
-    /// repository the result is null.
+    /// repository, or the cluster's as a team uses it, the result is null.
     /// </summary>
     protected async Task<VolumeNode?> FindRepositoryNodeAsync(
         ParseResult flags,
@@ -117,7 +120,7 @@ internal abstract class VolumeBackupCommand : VolumeCommand
         CancellationToken ct
     )
     {
-        if (flags.GetValue(NodeFlag) is null && !repository.IsDirectory)
+        if (flags.GetValue(NodeFlag) is null && (!repository.IsDirectory || repository.IsShared))
         {
             return null;
         }

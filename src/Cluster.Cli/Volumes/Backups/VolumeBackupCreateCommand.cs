@@ -28,7 +28,10 @@ internal sealed class VolumeBackupCreateCommand : VolumeBackupCommand
         )
     {
         _volume = One("VOLUME", "Volume name");
-        _name = Text("--name", "Name of the scheduled job (default: backup-VOLUME)");
+        _name = Text(
+            "--name",
+            "Name of the scheduled job (default: backup-VOLUME); that of a team gets the prefix STACK_"
+        );
         foreach (Option option in _schedule.Options.Concat(_run.Options))
         {
             Add(option);

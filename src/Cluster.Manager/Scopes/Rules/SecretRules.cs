@@ -127,7 +127,7 @@ internal static class SecretRules
         }
 
         Labels labels = Labels.From(given);
-        ClusterError? error = view.CheckMembership(labels)
+        ClusterError? error = view.CheckFileMembership(labels)
             ?? (encrypted.IsEmpty ? null : view.CheckEncryption(labels, encrypted.Span));
         return view.RequireFile(id) ?? error.In(file.Name);
     }

@@ -136,7 +136,7 @@ internal static class ServiceRules
 
     private static ClusterError? CheckCreation(ScopedView view, CreateServiceRequest request)
     {
-        if (request.Spec is { } spec && !spec.Labels.ContainsKey(Model.Backups.BackupLabels.Stack))
+        if (request.Spec is { } spec)
         {
             view.Adopt(spec.Name, spec.Labels);
         }

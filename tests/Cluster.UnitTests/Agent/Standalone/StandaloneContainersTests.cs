@@ -201,8 +201,9 @@ public sealed class StandaloneContainersTests : LocalMachineTest
 
         await Machine.RestartAsync(isReboot: false);
         await Machine.Containers.NetworksOfCluster.ReconcileAsync([], Ct);
-        Assert.Equal([network], Machine.Machine.Networks.Keys);
+        Assert.True(Machine.Machine.Networks.ContainsKey(network));
         await Machine.Containers.WhenRunningAsync(Ct);
+        Assert.Equal([network], Machine.Machine.Networks.Keys);
         (owner, client) = (Machine.Containers.Find("vpn").Value, Machine.Containers.Find("app").Value);
         await RunAsync(owner);
         await StopAsync(client);

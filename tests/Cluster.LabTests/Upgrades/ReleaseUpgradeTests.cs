@@ -93,7 +93,7 @@ public sealed class ReleaseUpgradeTests(ReleaseLabFixture fixture, ITestOutputHe
         Assert.Equal(before, await ListAsync(lab, ct));
         await IsWholeAsync(lab, ct);
         await volume.MoveAsync(ct);
-        await scope.AssertSameAccessAsync();
+        await scope.AssertSameAccessAsync(Path.Combine(today, "cluster"));
         await volume.AssertSnapshotRestoresAsync(ct);
         await volume.AssertScheduledBackupRunsTheEngineAsync(ct);
         await Task.WhenAll(volume.RemoveServiceAsync(ct), stacks.FinishAsync());

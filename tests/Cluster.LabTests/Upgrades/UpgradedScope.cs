@@ -12,14 +12,15 @@ internal sealed class UpgradedScope(Lab lab, CancellationToken ct) : IDisposable
     /// <summary>Call it while all nodes run the last release.</summary>
     public Task CreateAsync() => _user.LogInAsync("early", "--stack", "early*", "--grant", "secret:password");
 
-    /// <summary>Call it when the feature level has risen.</summary>
-    public async Task AssertSameAccessAsync()
+    /// <summary>Call it when the feature level has risen. The user still has the command line of the last release.</summary>
+    /// <param name="today">The command line that knows teams.</param>
+    public async Task AssertSameAccessAsync(string today)
     {
         await Eventually.HoldsAsync(
             "the scope is a personal team",
             Eventually.Patience,
             async _ =>
-                await _user.RunAsync("cluster", "auth", "team", "ls", "-q") is { Output: not "user.early" } other
+                await _user.RunAsync(today, "auth", "team", "ls", "-q") is { Output: not "user.early" } other
                     ? $"{other}"
                     : null,
             ct

@@ -232,6 +232,7 @@ internal sealed class NodeFilters
         if (result == FilterResult.Version && _container.NeedsFourthLevel()) return $"clusterd is too old for readiness, HTTP and TCP checks {on}";
         if (result == FilterResult.Version && _resources.NeedsFourthLevel()) return $"clusterd is too old for cpuset, I/O and storage limits {on}";
         if (result == FilterResult.Version && BackupJobs.NeedsEngine(_container)) return $"clusterd is too old for this backup job {on}: upgrade it";
+        if (result == FilterResult.Version && _isFirewalled) return $"clusterd is too old for the firewall of a team {on}: upgrade it";
         if (result == FilterResult.Version) return $"clusterd is too old for one-off tasks and secrets as variables {on}";
         if (result == FilterResult.Encryption) return $"no WireGuard for encrypted {(_isAllEncrypted ? "traffic" : "networks")} {on}";
         if (result == FilterResult.Controllers) return $"no cgroup controller for the resource limits {on}";

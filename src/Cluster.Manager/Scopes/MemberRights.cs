@@ -36,7 +36,10 @@ internal static class MemberRights
     {
         if (labels.Get(StackRecord.Label) is not { } stack)
         {
-            return Denial.Of($"it is in no stack: name it STACK_NAME, or give it the label {StackRecord.Label}=STACK");
+            return Denial.Of(
+                "it is in no stack: name it STACK_NAME so that the name does not fit another stack, "
+                    + $"or give it the label {StackRecord.Label}=STACK"
+            );
         }
 
         return view.Covers(stack) ? view.CheckReservedLabels(labels.Items.Keys) : Denial.OfStack(stack);

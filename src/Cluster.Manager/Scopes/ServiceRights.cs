@@ -130,7 +130,7 @@ internal static class ServiceRights
         return isShared && names.FirstOrDefault(name => !IsOwnDnsName(view, spec, name)) is { } foreign
             ? Denial.Of(
                 $"the name {foreign} on the shared network {network.Spec.Name} could take the traffic of other stacks: "
-                    + $"use an alias or host name that begins with {view.StackOf(spec)}_"
+                    + $"use an alias or host name that begins with {view.StackOf(spec)}_, and not with the name of another stack"
             )
             : null;
     }

@@ -25,6 +25,7 @@ public sealed class QuotaTests
         _scene.AddTeam("shop");
         _scene.Do(_scene.Create(SpecOf("shop", "web")));
         Assert.True(Assert.Single(_scene.State.Tasks).NodeId.IsNone);
+        Assert.Contains("firewall of a team", Assert.Single(_scene.State.Tasks).Status.Error, StringComparison.Ordinal);
 
         _scene.Do(t => TeamCommands.Update(t, "shop", new() { AddedGrants = ["node-access"] }, []));
 

@@ -12,10 +12,14 @@ public static class TeamBackups
 
     public static bool IsOfTeam(ServiceSpec spec) => spec.Labels.Get(BackupLabels.Stack) is not null;
 
+    /// <summary>Whether the spec is that of a scheduled job, which goes wherever the cluster's backups go.</summary>
+    public static bool FollowsCluster(ServiceSpec spec) =>
+        spec.Schedule is not null && spec.Labels.Get(BackupLabels.SharedFor) is not null;
+
     /// <summary>Adds the repository to a job that asks for it. Any other spec stays as it is.</summary>
     public static Result<ServiceSpec> WithRepository(StoreView view, ServiceSpec spec)
     {
-        if (spec.Labels.Get(BackupLabels.SharedFor) is not { } volume)
+        if (spec.Labels.Get(BackupLabels.SharedFor) is null)
         {
             return spec;
         }
@@ -26,7 +30,7 @@ public static class TeamBackups
         }
 
         ServiceSpec job = WithoutRepository(spec);
-        TeamShare share = new(view.Cluster!.Id.ToString(), job.Labels.Get(BackupLabels.Stack) ?? "", volume);
+        TeamShare share = ShareOf(view, job);
         return job with
         {
             Labels = job.Labels.With(BackupLabels.Address, schedule.Labels.Get(BackupLabels.Address) ?? ""),
@@ -41,10 +45,25 @@ public static class TeamBackups
                     $"{BackupJobLayout.MustExistVariable}=1",
                     share.Setting,
                 ],
-                Mounts = [.. job.Container.Mounts, .. schedule.Container.Mounts],
+                Mounts = [.. job.Container.Mounts, .. schedule.Container.Mounts.Where(static mount => !IsData(mount))],
                 Secrets = schedule.Container.Secrets,
             },
         };
+    }
+
+    /// <summary>
+    /// Returns such a job as it has to be now. Without a scheduled backup the team could not restore what the job saves, so
+    /// the job loses the repository, and its runs fail with that reason.
+    /// </summary>
+    public static ServiceSpec Follow(StoreView view, ServiceSpec spec)
+    {
+        if (WithRepository(view, spec) is { IsOk: true } complete)
+        {
+            return complete.Value;
+        }
+
+        ContainerSpec container = WithoutRepository(spec).Container;
+        return spec with { Container = container with { Env = [.. container.Env, ShareOf(view, spec).Setting] } };
     }
 
     /// <summary>Returns the part of such a job that the team decides.</summary>
@@ -55,10 +74,19 @@ public static class TeamBackups
             Container = job.Container with
             {
                 Env = [.. job.Container.Env.Where(IsTimeout)],
-                Mounts = [.. job.Container.Mounts.Where(static mount => mount.Target == BackupJobLayout.Data)],
+                Mounts = [.. job.Container.Mounts.Where(IsData)],
                 Secrets = [],
             },
         };
+
+    private static TeamShare ShareOf(StoreView view, ServiceSpec job) =>
+        new(
+            view.Cluster!.Id.ToString(),
+            job.Labels.Get(BackupLabels.Stack) ?? "",
+            job.Labels.Get(BackupLabels.SharedFor) ?? ""
+        );
+
+    private static bool IsData(Mount mount) => mount.Target == BackupJobLayout.Data;
 
     private static bool IsTimeout(string setting) => setting.StartsWith(TimeoutPrefix, StringComparison.Ordinal);
 }

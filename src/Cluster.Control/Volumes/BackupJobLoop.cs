@@ -1,13 +1,15 @@
 using Cluster.Control.Allocator;
 using Cluster.Control.Api;
 using Cluster.Control.Orchestrator;
+using Cluster.Control.Teams;
+using Cluster.Model.Backups;
 using Cluster.Model.Hashing;
 
 namespace Cluster.Control.Volumes;
 
 /// <summary>
 /// Looks after the jobs that run restic. It moves the scheduled jobs that run a script to the engine, once their nodes
-/// have it, and removes the temporary jobs of commands that were killed.
+/// have it, keeps those of teams on the cluster's repository, and removes the temporary jobs of commands that were killed.
 /// </summary>
 internal sealed class BackupJobLoop : IControlLoop
 {
@@ -33,7 +35,8 @@ internal sealed class BackupJobLoop : IControlLoop
             queue.Other |= change.After is null or NodeRecord { Description.FeatureLevel: >= FeatureLevels.Fourth };
         }
 
-        if (change.Row is ServiceRecord service && (IsTemporary(service) || BackupJobUpgrade.IsOutdated(service.Spec)))
+        queue.Other |= ScheduleOf(change.Before) != ScheduleOf(change.After);
+        if (change.Row is ServiceRecord service && (IsTemporary(service) || MayChange(service)))
         {
             queue.Services.Add(service.Id);
         }
@@ -43,11 +46,7 @@ internal sealed class BackupJobLoop : IControlLoop
     {
         if (queue.Other)
         {
-            queue.Services.UnionWith(
-                transaction
-                    .Services.Where(static one => BackupJobUpgrade.IsOutdated(one.Spec))
-                    .Select(static one => one.Id)
-            );
+            queue.Services.UnionWith(transaction.Services.Where(MayChange).Select(static one => one.Id));
             queue.Other = false;
         }
 
@@ -73,11 +72,30 @@ internal sealed class BackupJobLoop : IControlLoop
     private static bool IsTemporary(ServiceRecord service) =>
         service.Job is not null && service.Spec.Labels.Get(BackupJobs.TemporaryLabel) is not null;
 
-    private static void Upgrade(WorkingTransaction transaction, ServiceRecord service, ReconcileContext context)
+    private static bool MayChange(ServiceRecord service) =>
+        TeamBackups.FollowsCluster(service.Spec) || BackupJobUpgrade.IsOutdated(service.Spec);
+
+    /// <summary>Returns the spec if the row is the job that backs up the whole cluster.</summary>
+    private static ServiceSpec? ScheduleOf(object? row) =>
+        row is ServiceRecord service && BackupLabels.IsScheduledJob(service) ? service.Spec : null;
+
+    private static ServiceSpec? FindWanted(StoreView view, ServiceSpec spec)
+    {
+        if (TeamBackups.FollowsCluster(spec))
+        {
+            return TeamBackups.Follow(view, spec);
+        }
+
+        bool mayUpgrade =
+            BackupJobUpgrade.IsOutdated(spec) && view.Cluster is { FeatureLevel: >= FeatureLevels.Fourth };
+        return mayUpgrade ? BackupJobUpgrade.Upgrade(spec, view.Nodes) : null;
+    }
+
+    private static void Update(WorkingTransaction transaction, ServiceRecord service, ReconcileContext context)
     {
         // A new spec would end a run. The end of the run changes the service, which brings it here again.
         bool isRunning = service.Job?.Present is { State: JobRunState.Running };
-        if (isRunning || BackupJobUpgrade.Upgrade(service.Spec, transaction.Nodes) is not { } spec)
+        if (isRunning || FindWanted(transaction, service.Spec) is not { } spec || spec == service.Spec)
         {
             return;
         }
@@ -96,14 +114,7 @@ internal sealed class BackupJobLoop : IControlLoop
     {
         if (!IsTemporary(service))
         {
-            if (
-                BackupJobUpgrade.IsOutdated(service.Spec)
-                && transaction.Cluster is { FeatureLevel: >= FeatureLevels.Fourth }
-            )
-            {
-                Upgrade(transaction, service, context);
-            }
-
+            Update(transaction, service, context);
             return;
         }
 

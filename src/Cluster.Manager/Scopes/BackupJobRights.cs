@@ -95,11 +95,15 @@ internal static partial class BackupJobRights
         }
 
         ServiceSpec asked = TeamBackups.WithoutRepository(spec);
+        Result<ServiceSpec> complete = TeamBackups.WithRepository(view.Store, spec);
+        if (!complete.IsOk)
+        {
+            return complete.Error;
+        }
+
         bool hasCredentials = !spec.Container.Secrets.IsEmpty;
-        bool isAsCompleted =
-            TeamBackups.WithRepository(view.Store, spec) is { IsOk: true } complete && complete.Value == spec;
         bool isForVolume = (spec.Labels.Get(VolumeSnapshotNames.BackupLabel) ?? volume) == volume;
-        if (!isForVolume || (hasCredentials && !isAsCompleted))
+        if (!isForVolume || (hasCredentials && complete.Value != spec))
         {
             return Altered("its repository");
         }

@@ -51,7 +51,10 @@ public static class BackupLabels
 
     /// <summary>Returns the scheduled job that backs up the whole cluster, or null.</summary>
     public static ServiceRecord? FindScheduledJob(IEnumerable<ServiceRecord> services) =>
-        services.FirstOrDefault(static service => !service.Removing && service.Spec.Labels.Get(Schedule) is not null);
+        services.FirstOrDefault(IsScheduledJob);
+
+    public static bool IsScheduledJob(ServiceRecord service) =>
+        !service.Removing && service.Spec.Labels.Get(Schedule) is not null;
 
     /// <summary>Returns the name of the restore drill that the service runs, or null.</summary>
     public static string? DrillOf(ServiceSpec service) => service.Mode.IsJob() ? service.Labels.Get(Drill) : null;

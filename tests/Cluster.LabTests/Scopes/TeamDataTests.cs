@@ -58,6 +58,7 @@ public sealed class TeamDataTests(ITestOutputHelper output)
 
         await RestoreFromOwnRepositoryAsync(own);
         await RestoreFromClusterBackupAsync();
+        await FollowClusterRepositoryAsync();
 
         await _lab.ClusterAsync(["backup", "verify", "shop", "--service", "db", "--", "false"], _ct);
         WebhookMessage drill = await webhook.WaitForAsync("firing", static one => one.Kind == "drill-failed", _ct);
@@ -70,7 +71,7 @@ public sealed class TeamDataTests(ITestOutputHelper output)
         await webhook.WaitForAsync("firing", static one => one.Subject is "shop_db" or "shop.test", _ct);
         Assert.NotEmpty(await TeamAsync("volume backup ls -q shop_db_data"));
         await TeamAsync("volume backup restore shop_db_data");
-        await HasRowsAsync("third");
+        await HasRowsAsync("fourth");
         Assert.DoesNotContain(webhook.Messages, static one =>
             one.Json.ToJsonString().Contains("blog", StringComparison.Ordinal)
         );
@@ -140,6 +141,31 @@ public sealed class TeamDataTests(ITestOutputHelper output)
         await IsRefusedAsync("does not belong", "volume backup restore blog_db_data shop_copy");
         await IsRefusedAsync("does not belong", "volume backup restore shop_db_data blog_copy");
         await IsRefusedAsync("quota", "service scale shop_db=2");
+    }
+
+    private async Task FollowClusterRepositoryAsync()
+    {
+        const string Job = "shop_nightly";
+        await TeamAsync("volume backup create --schedule @yearly --name nightly shop_db_data");
+        await AdminAsync("backup unschedule");
+        await IsRefusedAsync("no scheduled backup", $"service update --force {Job}");
+        await _lab.ClusterAsync(["service", "update", "--force", Job], _ct);
+        Assert.Contains("no longer scheduled", await LogOfAsync(Job), StringComparison.Ordinal);
+
+        string directory = Directory.CreateDirectory(_team.PathOf("moved")).FullName;
+        await AdminAsync($"backup schedule --to {directory} --schedule @yearly");
+        await AdminAsync("backup run");
+        await WriteRowsAsync("fourth");
+        await TeamAsync($"service update --force {Job}");
+        await WriteRowsAsync("lost");
+        await TeamAsync("volume backup restore shop_db_data");
+        await HasRowsAsync("fourth");
+    }
+
+    private async Task<string> LogOfAsync(string service)
+    {
+        CommandResult log = await _team.RunAsync(["cluster", "service", "logs", service]);
+        return log.Output + log.Errors;
     }
 
     private Task WriteRowsAsync(string rows) =>

@@ -2,6 +2,7 @@ using Cluster.Api.Codec;
 using Cluster.Backups.Catalog;
 using Cluster.Backups.Scheduling;
 using Cluster.Backups.Volumes;
+using Cluster.Control.Api;
 using Cluster.Control.Teams;
 using Cluster.Manager.Scopes;
 using Cluster.Model;
@@ -79,9 +80,7 @@ public sealed class TeamBackupTests
             });
         }
 
-        _scene.Do(
-            _scene.Create(new BackupSchedule(OfCluster, RetentionPolicy.Default, TimeSpan.Zero).ToJob(present: null))
-        );
+        _scene.Do(_scene.Create(ScheduleOf(OfCluster).ToJob(present: null)));
     }
 
     public static TheoryData<string> AlterationNames => [.. Alterations.Keys];
@@ -102,6 +101,57 @@ public sealed class TeamBackupTests
         Assert.Null(job.Spec.Labels.Get(StackRecord.Label));
         Assert.NotNull(View().CheckEntry(TaskTemplates.From(job.Spec), job.Spec.Name));
         Assert.Null(View().Check(job.Spec with { Schedule = new() { Cron = "@daily" } }, job));
+    }
+
+    [Fact]
+    public void A_scheduled_job_follows_the_clusters_repository_without_running()
+    {
+        AddNightlyJob();
+
+        Reschedule(OfCluster with { Address = "/elsewhere", Secret = "shop_password" });
+
+        ServiceRecord job = NightlyJob();
+        ContainerSpec container = _scene.State.GetTemplate(job.Template)!.Container;
+        Assert.Equal("/elsewhere", job.Spec.Labels.Get(BackupLabels.Address));
+        Assert.Equal(["shop_data", "/elsewhere"], container.Mounts.Select(static mount => mount.Source));
+        Assert.Equal("shop_password", Assert.Single(container.Secrets).Name);
+        Assert.Empty(_scene.State.TasksOfService(job.Id));
+        Assert.Null(View().Check(job.Spec with { Schedule = new() { Cron = "@weekly" } }, job));
+    }
+
+    [Fact]
+    public void A_scheduled_job_has_no_repository_while_the_cluster_has_none()
+    {
+        AddNightlyJob();
+        ServiceSpec before = NightlyJob().Spec;
+
+        _scene.Do(t => ServiceCommands.Remove(t, t.FindServiceByName(BackupSchedule.JobName)!.Id));
+
+        ServiceRecord job = NightlyJob();
+        Assert.Empty(job.Spec.Container.Secrets);
+        Assert.Equal("shop_data", Assert.Single(job.Spec.Container.Mounts).Source);
+        Assert.DoesNotContain(job.Spec.Container.Env, static one => one.StartsWith("RESTIC", StringComparison.Ordinal));
+        ClusterError? refusal = View().Check(job.Spec with { ForceUpdate = 1 }, job);
+        Assert.Contains("no scheduled backup", refusal?.Message, StringComparison.Ordinal);
+
+        _scene.Do(_scene.Create(ScheduleOf(OfCluster).ToJob(present: null)));
+        Assert.Equal(before, NightlyJob().Spec);
+    }
+
+    [Fact]
+    public void A_running_job_follows_when_its_run_has_ended()
+    {
+        _scene.AddNode();
+        AddNightlyJob();
+        _scene.Do(Update("shop_backup", static spec => spec with { ForceUpdate = 1 }));
+        TaskRecord run = Assert.Single(_scene.State.TasksOfService(NightlyJob().Id));
+
+        Reschedule(OfCluster with { Address = "/elsewhere" });
+        Assert.Equal("/backups", NightlyJob().Spec.Labels.Get(BackupLabels.Address));
+
+        _scene.Control.Report(run, TaskState.Complete);
+        _scene.Control.Advance(TimeSpan.FromSeconds(1));
+        Assert.Equal("/elsewhere", NightlyJob().Spec.Labels.Get(BackupLabels.Address));
     }
 
     [Theory]
@@ -175,6 +225,20 @@ public sealed class TeamBackupTests
             .Backup("backup", "shop_data", new() { Keep = ["--keep-last=3"] })
             .ToProto()
             .ToModel();
+
+    private static BackupSchedule ScheduleOf(BackupRepository repository) =>
+        new(repository, RetentionPolicy.Default, TimeSpan.Zero);
+
+    private void Reschedule(BackupRepository repository) =>
+        _scene.Do(Update(BackupSchedule.JobName, ScheduleOf(repository).ToJob));
+
+    private void AddNightlyJob()
+    {
+        ServiceSpec asked = JobFor(OfCluster with { IsShared = true }) with { Schedule = new() { Cron = "@daily" } };
+        _scene.Do(_scene.Create(TeamBackups.WithRepository(_scene.State, asked).Value));
+    }
+
+    private ServiceRecord NightlyJob() => _scene.State.FindServiceByName("shop_backup")!;
 
     private ScopedView View(params string[] grants) => new(_scene.State, AccessScope.Parse(["shop"], grants).Value);
 }

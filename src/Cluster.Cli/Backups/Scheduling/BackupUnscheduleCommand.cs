@@ -1,6 +1,7 @@
 using Cluster.Backups.Drills;
 using Cluster.Backups.Scheduling;
 using Cluster.Backups.Volumes;
+using Cluster.Model.Backups;
 using Cluster.Model.Objects;
 
 namespace Cluster.Cli.Backups.Scheduling;
@@ -35,5 +36,18 @@ internal sealed class BackupUnscheduleCommand(CliContext context)
             $"Removed the schedule. The backups in {BackupRepository.Of(job.Spec).Address} stay, "
                 + $"and so do these secrets: {secrets}"
         );
+        string[] ofTeams =
+        [
+            .. (await daemon.ListServicesAsync(ct))
+                .Select(static row => row.Service.Spec)
+                .Where(static spec => spec.Schedule is not null && spec.Labels.ContainsKey(BackupLabels.SharedFor))
+                .Select(static spec => spec.Name),
+        ];
+        if (ofTeams.Length > 0)
+        {
+            await Context.Error.WriteLineAsync(
+                $"warning: these jobs of teams fail until backups are scheduled again: {string.Join(", ", ofTeams)}"
+            );
+        }
     }
 }

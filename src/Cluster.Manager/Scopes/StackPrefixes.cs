@@ -43,6 +43,10 @@ internal sealed class StackPrefixes(StoreView store, AccessScope scope)
             ? scope.Reaches(store, owner)
             : Choose(NameOwners.PrefixesOf(GrantKind.Image, repository), CoversInAnyCase, isUsedBy) is not null;
 
+    /// <summary>Whether a name such as <c>shop</c> or <c>shop-api</c> belongs to a stack of the scope.</summary>
+    public bool OwnsTraefikName(string name) =>
+        Choose(NameOwners.PrefixesOf(GrantKind.Image, $"{name}-"), scope.Covers, isUsedBy: null) is not null;
+
     public bool IsForeignName(string name) => PrefixesOf(name).Any(_foreign.Value.Contains);
 
     public bool IsForeignRepository(string repository) =>

@@ -1,5 +1,4 @@
 using Cluster.Control.Routes;
-using Cluster.Control.Teams;
 using Cluster.Model.Identities;
 using Cluster.Model.Routes;
 using Cluster.Model.Routes.Middlewares;
@@ -72,12 +71,6 @@ internal static class TraefikRights
         return server.Url is null ? null : view.CheckUpstream(spec, server);
     }
 
-    /// <summary>Like an image, the name belongs to the longest stack with which it begins.</summary>
-    private static bool IsOwn(ScopedView view, string name)
-    {
-        string[] prefixes = NameOwners.PrefixesOf(GrantKind.Image, $"{name}-");
-        string? longest = prefixes.LastOrDefault(prefix => view.Store.FindStackByName(prefix) is not null);
-        bool hasProvider = name.Contains('@', StringComparison.Ordinal);
-        return !hasProvider && prefixes.Any(prefix => view.Covers(prefix) && prefix.Length >= (longest?.Length ?? 0));
-    }
+    private static bool IsOwn(ScopedView view, string name) =>
+        !name.Contains('@', StringComparison.Ordinal) && view.Prefixes.OwnsTraefikName(name);
 }

@@ -1,3 +1,4 @@
+using Cluster.Control.Teams;
 using Cluster.Manager.Scopes;
 using Cluster.Model.Identities;
 using Cluster.Model.Specs;
@@ -19,6 +20,7 @@ public sealed class TraefikRightsTests
         _scene.Do(_scene.Create(Labelled("blog", "middlewares.blog-token.headers.customrequestheaders.Token=secret")));
         _scene.Do(_scene.Create(SpecOf("shop", "db")));
         _scene.Do(_scene.Create(SpecOf("shop-admin", "web")));
+        _scene.Do(static t => TeamCommands.Create(t, "next", new() { AddedStacks = ["shop-next"] }, []));
     }
 
     [Theory]
@@ -43,6 +45,7 @@ public sealed class TraefikRightsTests
     [InlineData($"{Rule};routers.shop.tls.domains[0].sans=*.test", "--grant hostname:*.test")]
     [InlineData("routers.web.rule=Host(`shop.test`)", "begin it with shop-")]
     [InlineData("routers.shop-admin.rule=Host(`shop.test`)", "the name shop-admin")]
+    [InlineData("routers.shop-next-api.rule=Host(`shop.test`)", "the name shop-next-api")]
     [InlineData("middlewares.to-https.compress=true", "the name to-https")]
     [InlineData($"{Rule};routers.shop.service=blog", "the name blog")]
     [InlineData($"{Rule};routers.shop.service=shop@file", "the name shop@file")]

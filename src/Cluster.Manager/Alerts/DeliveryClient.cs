@@ -22,10 +22,17 @@ internal sealed class DeliveryClient(TimeProvider time)
     /// <summary>Shorter parts of a URL are no secret, and occur in ordinary words.</summary>
     private const int MinSecretPart = 4;
 
-    public Task<DeliveryResult> SendAsync(AlertMessage message, TimeSpan timeout, CancellationToken ct) =>
-        message.Receiver.Type == ReceiverType.Smtp
-            ? AttemptAsync(message.Receiver, token => SmtpDelivery.SendAsync(message, token), timeout, ct)
-            : AttemptAsync(message.Receiver, token => HttpDelivery.SendAsync(message, token), timeout, ct);
+    public async Task<DeliveryResult> SendAsync(AlertMessage message, TimeSpan timeout, CancellationToken ct)
+    {
+        DeliveryResult result = await (
+            message.Receiver.Type == ReceiverType.Smtp
+                ? AttemptAsync(message.Receiver, token => SmtpDelivery.SendAsync(message, token), timeout, ct)
+                : AttemptAsync(message.Receiver, token => HttpDelivery.SendAsync(message, token), timeout, ct)
+        );
+
+        // The leader reaches servers that a team does not, so a team reads none of their text.
+        return message.Team is null ? result : result with { Response = "" };
+    }
 
     public Task<DeliveryResult> PingAsync(ReceiverSpec heartbeat, TimeSpan timeout, CancellationToken ct) =>
         AttemptAsync(heartbeat, token => HttpDelivery.PingAsync(heartbeat, token), timeout, ct);

@@ -69,9 +69,7 @@ internal static class HttpDelivery
                 $"HTTP {code} {ReasonPhrases.GetReasonPhrase(code)}"
             )
             .TrimEnd();
-
-        // The leader reaches servers that a team does not, so a team learns only the status.
-        string body = team is null ? await ReadStartAsync(response, ct) : "";
+        string body = await ReadStartAsync(response, ct);
         if (response.IsSuccessStatusCode)
         {
             return new(DeliveryOutcome.Delivered, Response: $"{status} {body}");

@@ -23,8 +23,7 @@ internal static class SmtpDelivery
         ReceiverSpec receiver = message.Receiver;
         Uri url = new(receiver.Url);
         SecureSocketOptions tls = TlsOf(url, receiver);
-        int defaultPort = tls == SecureSocketOptions.SslOnConnect ? ImplicitTlsPort : SubmissionPort;
-        int port = url.IsDefaultPort ? defaultPort : url.Port;
+        int port = PortOf(url);
 
         using Socket socket = message.Team is { } team
             ? await team.ConnectAsync(new(url.IdnHost, port), ct)
@@ -79,6 +78,14 @@ internal static class SmtpDelivery
             return ResultOf(e);
         }
     }
+
+    public static int PortOf(Uri url) =>
+        url switch
+        {
+            { IsDefaultPort: false } => url.Port,
+            { Scheme: "smtps" } => ImplicitTlsPort,
+            _ => SubmissionPort,
+        };
 
     public static MimeMessage MailOf(AlertMessage message)
     {

@@ -13,8 +13,6 @@ namespace Cluster.Manager.Alerts;
 /// </summary>
 internal sealed class TeamDelivery(ScopedView view, ReceiverSpec receiver)
 {
-    private const int SubmissionPort = 587;
-
     /// <summary>Returns the message as the receiver may get it.</summary>
     public static AlertMessage Limit(AlertMessage message, StoreView store, ReceiverRecord receiver)
     {
@@ -42,7 +40,7 @@ internal sealed class TeamDelivery(ScopedView view, ReceiverSpec receiver)
             return null;
         }
 
-        int port = url.Port > 0 ? url.Port : SubmissionPort;
+        int port = url.Port > 0 ? url.Port : SmtpDelivery.PortOf(url);
         return view.CheckServer(await ServerRights.ResolveAsync(url.IdnHost, ct), port, "the receiver's server");
     }
 

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Cluster.Api.V1;
 using Cluster.Control.Alerts;
 using Cluster.Manager.Alerts;
@@ -36,27 +38,30 @@ public sealed class TeamReceiverTests(ScopedManager cluster) : IClassFixture<Sco
     [Fact]
     public async Task The_address_is_checked_again_for_each_delivery()
     {
-        await using RecordingServer server = new(System.Net.IPAddress.Loopback);
-        AlertScene scene = SceneWithReceiver(server.Url);
-        ReceiverRecord receiver = scene.State.Receivers.Single();
-        AlertMessage test = AlertMessage.ForTest(
-            "id",
-            scene.State.Cluster!.Id,
-            receiver.Spec with
-            {
-                ClusterName = "lab",
-            },
-            scene.Now
-        );
+        await using RecordingServer server = new(IPAddress.Loopback);
 
-        DeliveryResult result = await new DeliveryClient(TimeProvider.System).SendAsync(
-            TeamDelivery.Limit(test, scene.State, receiver),
-            TimeSpan.FromMinutes(1),
-            CancellationToken.None
-        );
+        DeliveryResult result = await SendTestAsync(SceneWithReceiver(server.Url));
 
         Assert.EndsWith("--grant host", result.Error, StringComparison.Ordinal);
         Assert.Empty(server.Requests);
+    }
+
+    [Theory]
+    [InlineData("http")]
+    [InlineData("smtp")]
+    public async Task A_team_reads_nothing_that_the_server_says(string scheme)
+    {
+        using TcpListener server = new(IPAddress.Loopback, port: 0);
+        server.Start();
+        AlertScene scene = SceneWithReceiver($"{scheme}://{server.LocalEndpoint}", "host");
+
+        Task<DeliveryResult> sending = SendTestAsync(scene);
+        using Socket connection = await server.AcceptSocketAsync();
+        await connection.SendAsync("554 private banner\r\n"u8.ToArray());
+        DeliveryResult result = await sending;
+
+        Assert.NotEmpty(result.Error);
+        Assert.DoesNotContain("banner", result.Error + result.Response, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -91,6 +96,18 @@ public sealed class TeamReceiverTests(ScopedManager cluster) : IClassFixture<Sco
         await AssertDeniedAsync(client.TestReceiverAsync(new() { Name = "ops" }), "is not an administrator");
     }
 
+    private static Task<DeliveryResult> SendTestAsync(AlertScene scene)
+    {
+        ReceiverRecord receiver = scene.State.Receivers.Single();
+        ReceiverSpec spec = receiver.Spec with { ClusterName = "lab" };
+        AlertMessage test = AlertMessage.ForTest("id", scene.State.Cluster!.Id, spec, scene.Now);
+        return new DeliveryClient(TimeProvider.System).SendAsync(
+            TeamDelivery.Limit(test, scene.State, receiver),
+            TimeSpan.FromMinutes(1),
+            CancellationToken.None
+        );
+    }
+
     private static ReceiverRequest Naming(string name) => new() { RequestId = TwoStacks.NextRequest, Name = name };
 
     private static AddReceiverRequest Adding(
@@ -112,17 +129,21 @@ public sealed class TeamReceiverTests(ScopedManager cluster) : IClassFixture<Sco
             },
         };
 
-    private static AlertScene SceneWithReceiver(string url)
+    private static AlertScene SceneWithReceiver(string url, params string[] grants)
     {
         AlertScene scene = new();
         scene.Change(t =>
         {
             t.Put(t.Cluster! with { FeatureLevel = FeatureLevels.Fourth });
-            t.Put(new TeamRecord { Name = "shop", Scope = AccessScope.Parse(["shop*"], []).Value });
+            t.Put(new TeamRecord { Name = "shop", Scope = AccessScope.Parse(["shop*"], grants).Value });
         });
-        scene.Do(t =>
-            ReceiverCommands.Add(t, AlertScene.Spec() with { Url = url }, replaces: false, new CountingIds(), ["shop"])
-        );
+        ReceiverSpec spec = AlertScene.Spec() with { Url = url };
+        if (url.StartsWith("smtp", StringComparison.Ordinal))
+        {
+            spec = spec with { Type = ReceiverType.Smtp, MailFrom = "a@example.org", MailTo = ["b@example.org"] };
+        }
+
+        scene.Do(t => ReceiverCommands.Add(t, spec, replaces: false, new CountingIds(), ["shop"]));
         return scene;
     }
 }

@@ -108,7 +108,8 @@ internal sealed class ExplainCommand : CliCommand
         NodeFit[] fitting = [.. placement.Nodes.Where(static node => node.Obstacles.Count == 0)];
         string names = fitting.Length > 0 ? $": {string.Join(", ", fitting.Select(static node => node.Name))}" : "";
         ListVolumeClaimsRequest volumes = new() { Service = service.Spec.Name };
-        IReadOnlyList<Api.V1.VolumeClaim> claims = await WaitingServices.ListAsync(daemon, volumes, ct);
+        IReadOnlyList<Api.V1.VolumeClaim> claims =
+            [.. (await WaitingServices.ListAsync(daemon, volumes, ct)).Where(static one => one.IsServiceThere)];
 
         // Tasks with data stay with their data, so the list of nodes applies to additional replicas.
         bool isForMore = claims.Any(static claim => claim.Node.Length > 0) && !troubles.Any(static trouble => trouble.WaitsForNode);

@@ -52,12 +52,6 @@ internal sealed class MissingDataMonitor
     public static bool IsMissing(StoreView view, VolumeClaim claim) =>
         claim.MissingOn.Length > 0 && MarkOf(view, claim).Length > 0;
 
-    /// <summary>A claim outlives its mount, in case the service gets the volume back.</summary>
-    private static bool IsUnmounted(ServiceSpec spec, string volume) =>
-        !HostPaths.IsPath(volume)
-        && !AnonymousVolume.IsGenerated(volume)
-        && !spec.Container.Mounts.Any(mount => ServiceVolumeNames.Names(spec, mount.Source, volume));
-
     private static string MarkOf(StoreView view, VolumeClaim claim)
     {
         // Nobody waits for the data of a removed service, and a backup job only borrows that of another service.
@@ -67,7 +61,7 @@ internal sealed class MissingDataMonitor
             return claim.MissingOn;
         }
 
-        if (IsUnmounted(service.Spec, claim.Key.Volume))
+        if (!VolumeProblems.IsNeeded(view, claim))
         {
             return "";
         }

@@ -5,6 +5,18 @@ public static class VolumeProblems
 {
     private const int MaxShownNodes = 3;
 
+    /// <summary>Whether a service waits for the data. A claim outlives its service and its mount, in case they come back.</summary>
+    public static bool IsNeeded(StoreView view, VolumeClaim claim)
+    {
+        string volume = claim.Key.Volume;
+        return view.FindServiceByName(claim.Key.Service)?.Spec is { } spec
+            && (
+                HostPaths.IsPath(volume)
+                || AnonymousVolume.IsGenerated(volume)
+                || spec.Container.Mounts.Any(mount => ServiceVolumeNames.Names(spec, mount.Source, volume))
+            );
+    }
+
     /// <summary>Returns the reason why a slot cannot use its data, or empty.</summary>
     public static string Of(StoreView view, VolumeClaim claim)
     {

@@ -148,7 +148,7 @@ internal sealed partial class ControlService
         FormerNode = claim.FormerNode,
         VolumeId = claim.Identity.IdText,
         Problem = Cluster.Control.Volumes.VolumeProblems.Of(view, claim),
-        IsServiceThere = view.FindServiceByName(claim.Key.Service) is not null,
+        IsServiceThere = Cluster.Control.Volumes.VolumeProblems.IsNeeded(view, claim),
     };
 
     public override Task<CheckNodeMembersResponse> CheckNodeMembers(CheckNodeMembersRequest request, ServerCallContext context) =>

@@ -73,6 +73,7 @@ public sealed class MissingDataMonitorTests
         transaction.Put(db with { Spec = db.Spec with { Container = db.Spec.Container with { Mounts = [] } } });
 
         Assert.False(MissingDataMonitor.IsMissing(transaction, claim));
+        Assert.False(global::Cluster.Manager.Api.ControlService.Describe(transaction, claim).IsServiceThere);
     }
 
     [Fact]

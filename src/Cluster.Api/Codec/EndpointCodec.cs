@@ -12,6 +12,7 @@ internal static class EndpointCodec
         Down = model.IsDown,
         AnswersProbes = model.AnswersProbes,
         HasFirewalls = model.HasFirewalls,
+        Addresses = { model.Addresses.Select(static address => address.ToString()) },
     };
 
     public static NodeEndpoint ToModel(this V1.NodeEndpoint proto, NodeId id) => new(id, FieldReader.OptionalAddress(proto.Address, "address"))
@@ -22,6 +23,7 @@ internal static class EndpointCodec
         IsDown = proto.Down,
         AnswersProbes = proto.AnswersProbes,
         HasFirewalls = proto.HasFirewalls,
+        Addresses = proto.Addresses.Select(static text => FieldReader.OptionalAddress(text, "addresses")).ToValueList(),
     };
 
     public static V1.NetworkAssignment ToProto(this NetworkAssignment model) => new()

@@ -63,6 +63,7 @@ public static class NodeCodec
         Devices = { model.Devices.Select(PolicyCodec.ToProto) },
         Pressure = { model.Pressure.Select(static one => new V1.NodePressure { Kind = (V1.PressureKind)one.Kind, Cause = one.Cause }) },
         BridgeSubnet = model.BridgeSubnet.ToString(),
+        Addresses = { model.Addresses.Select(static address => address.ToString()) },
         RoutedSubnets = { model.RoutedSubnets.Select(static subnet => subnet.ToString()) },
         Attachments = { model.Attachments.Select(NetworkCodec.ToProto) },
         CsiDrivers = { model.CsiDrivers.Select(CsiCodec.ToProto) },
@@ -97,6 +98,7 @@ public static class NodeCodec
         Pressure = proto.Pressure.Select(static one => new NodePressure((PressureKind)one.Kind, one.Cause))
             .Where(static one => Enum.IsDefined(one.Kind)).ToValueList(),
         BridgeSubnet = FieldReader.OptionalSubnet(proto.BridgeSubnet, "bridge_subnet"),
+        Addresses = proto.Addresses.Select(static text => FieldReader.OptionalAddress(text, "addresses")).ToValueList(),
         RoutedSubnets = proto.RoutedSubnets.Select(static text => FieldReader.OptionalSubnet(text, "routed_subnets"))
             .ToValueList(),
         Attachments = FieldReader.List(proto.Attachments, "attachments", NetworkCodec.ToModel),

@@ -44,7 +44,7 @@ public static class NodeStatusUpdates
             description = description with { IdentifiesVolumes = false, IsPoolNearlyFull = false };
         if (transaction.Cluster is not { FeatureLevel: >= FeatureLevels.Third }) description = description with { Encryption = null };
         if (transaction.Cluster is not { FeatureLevel: >= FeatureLevels.Fourth })
-            description = description with { FeatureLevel = 0, Devices = [], Pressure = [] };
+            description = description with { FeatureLevel = 0, Devices = [], Pressure = [], Addresses = [] };
         if (description.Encryption is { } report) description = description with { Encryption = report with { EncryptingIncarnation = 0 } };
         if (transaction.Cluster is not { FeatureLevel: >= FeatureLevels.Third })
             description = description with { TaskObstacle = "", MissingControllers = [] };
@@ -115,7 +115,7 @@ public static class NodeStatusUpdates
             Inventory = description.Inventory.StorableAt(FeatureLevels.First),
             CopiesVolumes = false, SnapshotLack = "", IdentifiesVolumes = false,
             CsiDrivers = [], CsiBoot = "", IsPoolNearlyFull = false,
-            TaskObstacle = "", MissingControllers = [], FeatureLevel = 0, Devices = [], Pressure = [],
+            TaskObstacle = "", MissingControllers = [], FeatureLevel = 0, Devices = [], Pressure = [], Addresses = [],
         };
 
     /// <summary>Validates a node's description, which is untrusted both before and after the node joins.</summary>
@@ -153,6 +153,8 @@ public static class NodeStatusUpdates
             || description.RoutedSubnets.Any(static subnet => subnet.IsNone || !subnet.First.IsV4))
             return ClusterError.Invalid(
                 $"a node may report at most {NodeDescription.MaxRoutedSubnets} routed subnets, all of IPv4");
+        if (description.Addresses.Count > NodeDescription.MaxAddresses || description.Addresses.Any(static address => address.IsNone))
+            return ClusterError.Invalid($"a node may report at most {NodeDescription.MaxAddresses} addresses, none of them empty");
         Resources resources = description.Resources;
         return resources.NanoCpus < 0 || resources.MemoryBytes < 0
             ? ClusterError.Invalid("the node's description has negative resources")

@@ -20,6 +20,6 @@ internal static class NodeFacts
         {
             Images = [], Inventory = NodeInventory.Empty, TcpPorts = [], UdpPorts = [], TunnelKeys = [], DataPathAddress = default,
             BridgeSubnet = default, RoutedSubnets = [], Attachments = [], IsPoolNearlyFull = false,
-            CsiDrivers = [], CsiBoot = "", Encryption = null, Pressure = [],
+            CsiDrivers = [], CsiBoot = "", Encryption = null, Pressure = [], Addresses = [],
         };
 }

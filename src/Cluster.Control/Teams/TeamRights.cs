@@ -44,6 +44,8 @@ public static class TeamRights
         && StackOf(view, spec) is { } stack
         && view.SharedTeams.Any(team => team.IsFirewalled && team.Scope.Covers(stack));
 
+    public static bool HasFirewalls(StoreView view) => view.SharedTeams.Any(static team => team.IsFirewalled);
+
     /// <summary>Whether the builds of somebody who is in these teams are firewalled.</summary>
     public static bool AreFirewalled(StoreView view, ValueList<string> teams) =>
         teams.Any(name => view.GetTeam(name) is { IsFirewalled: true });

@@ -76,6 +76,7 @@ internal sealed class RunningAgent : IAgentRole
         _dispatcher = dispatcher;
         _tls = settings.Tls;
         Cluster.Volumes.Pool.PoolAlarm poolAlarm = new();
+        Cluster.Network.HostAddresses addresses = new();
         _csi = new CsiNode(Path.Combine(options.RunDirectory, "csi"), new CsiMounts(), timeProvider, loggers.CreateLogger<CsiNode>());
         _host = new AgentHost(new AgentHostOptions
         {
@@ -127,6 +128,7 @@ internal sealed class RunningAgent : IAgentRole
                     DataPathAddress = settings.DataPathAddress(),
                     BridgeSubnet = network.BridgeSubnet,
                     RoutedSubnets = network.RoutedSubnets,
+                    Addresses = addresses.Read(),
                     Attachments = containers.Attachments,
                     CsiDrivers = _csi.Drivers,
                     CsiBoot = _csi.Boot,

@@ -1,7 +1,7 @@
 using System.Net;
-using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using Cluster.Control.Routes;
+using Cluster.Model.Addresses;
 using Cluster.Model.Identities;
 using Cluster.Model.States;
 
@@ -26,15 +26,7 @@ internal static class ServerRights
     }
 
     /// <summary>Whether only the leader itself can reach the address.</summary>
-    public static bool IsOfHost(IPAddress address)
-    {
-        IPAddress plain = Plain(address);
-        bool isLinkLocal = plain.IsIPv6LinkLocal || plain.GetAddressBytes() is [169, 254, _, _];
-        return isLinkLocal
-            || IPAddress.IsLoopback(plain)
-            || plain.Equals(IPAddress.Any)
-            || plain.Equals(IPAddress.IPv6Any);
-    }
+    public static bool IsOfHost(IPAddress address) => NetworkAddress.From(address).IsOfHost();
 
     /// <summary>Also denies the ports of nodes that the firewall of a team closes to its containers.</summary>
     public static ClusterError? CheckServer(this ScopedView view, IPAddress[] addresses, int port, string subject)
@@ -49,29 +41,20 @@ internal static class ServerRights
             return Denial.OfHost(subject);
         }
 
-        bool isOnNode = addresses.Select(Plain).Intersect(AddressesOfNodes(view)).Any();
+        bool isOnNode = addresses.Select(NetworkAddress.From).Intersect(AddressesOfNodes(view)).Any();
         return !isOnNode || view.Scope.Allows(GrantKind.NodeAccess) || IsPublished(view, port)
             ? null
             : Denial.Needing(GrantKind.NodeAccess, "", $"{subject} is on a port of a node that no service publishes");
     }
 
-    private static IPAddress Plain(IPAddress address) => address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
-
-    private static IEnumerable<IPAddress> AddressesOfNodes(ScopedView view)
-    {
-        IEnumerable<IPAddress> ofLeader = NetworkInterface
-            .GetAllNetworkInterfaces()
-            .SelectMany(static device => device.GetIPProperties().UnicastAddresses)
-            .Select(static one => one.Address);
-        IEnumerable<IPAddress?> ofOthers = view.Store.Nodes.Select(static node =>
-            IPAddress.TryParse(node.Status.Address, out IPAddress? address) ? address : null
+    private static IEnumerable<NetworkAddress> AddressesOfNodes(ScopedView view) =>
+        view.Store.Nodes.SelectMany(static node =>
+            (NetworkAddress[])[node.Status.NetworkAddress, node.DataPathAddress, .. node.Description.Addresses]
         );
-        return ofLeader.Concat(ofOthers.OfType<IPAddress>());
-    }
 
     private static bool IsPublished(ScopedView view, int port) =>
-        view.Store.Services.SelectMany(static service => service.Spec.Ports)
-            .Any(one => one is { Mode: PublishMode.Ingress, IsLoopbackOnly: false } && one.PublishedPort == port)
+        view.Store.Services.SelectMany(static service => service.PublishedPorts)
+            .Any(one => one is { Protocol: PortProtocol.Tcp, IsLoopbackOnly: false } && one.PublishedPort == port)
         || RouteCommands
             .TableOf(view.Store)
             .Services.SelectMany(static service => service.Routes)

@@ -14,6 +14,13 @@ public readonly record struct NetworkAddress(UInt128 Value) : IComparable<Networ
 
     public bool IsV4 => Value >> V4Bits == V4Prefix;
 
+    /// <summary>Whether it is a loopback, link-local or unspecified address, which means something else on each machine.</summary>
+    public bool IsOfHost()
+    {
+        IPAddress address = ToIPAddress();
+        return IsNone || address.IsIPv6LinkLocal || IPAddress.IsLoopback(address) || address.GetAddressBytes() is [169, 254, _, _] or [0, 0, 0, 0];
+    }
+
     public int CompareTo(NetworkAddress other) => Value.CompareTo(other.Value);
 
     public static NetworkAddress FromV4(uint number) => new((V4Prefix << V4Bits) | number);

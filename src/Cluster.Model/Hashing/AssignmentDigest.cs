@@ -125,6 +125,7 @@ public static class AssignmentDigest
         if (node.IsDown) hash.Add("down");
         if (node.AnswersProbes) hash.Add("answers probes");
         if (node.HasFirewalls) hash.Add("has firewalls");
+        foreach (Addresses.NetworkAddress address in node.Addresses) hash.Add(address.Value);
         return Finish(hash);
     }
 

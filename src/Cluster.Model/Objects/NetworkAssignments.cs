@@ -46,6 +46,9 @@ public sealed record NodeEndpoint(NodeId Id, NetworkAddress Address)
 
     /// <summary>Whether the cluster has a firewalled team, so that every node needs this address. It is the same for all nodes.</summary>
     public bool HasFirewalls { get; init; }
+
+    /// <summary>See <see cref="NodeDescription.Addresses"/>. Empty without <see cref="HasFirewalls"/>.</summary>
+    public ValueList<NetworkAddress> Addresses { get; init; } = [];
 }
 
 /// <summary>Describes how a service is reached on a node's networks and through the routing mesh.</summary>

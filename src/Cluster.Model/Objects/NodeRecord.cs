@@ -140,6 +140,14 @@ public sealed record NodeDescription
     /// </summary>
     public Subnet BridgeSubnet { get; init; }
 
+    public const int MaxAddresses = 256;
+
+    /// <summary>
+    /// The addresses of the node's devices, sorted, without loopback and link-local ones. Stored from
+    /// <see cref="FeatureLevels.Fourth"/> on.
+    /// </summary>
+    public ValueList<NetworkAddress> Addresses { get; init; } = [];
+
     public const int MaxRoutedSubnets = 64;
 
     /// <summary>A shorter prefix is a route to a whole range, as VPNs have for 10.0.0.0/8, and not one site.</summary>

@@ -31,7 +31,7 @@ internal static class TeamFirewallRules
         // This runs before addresses are translated, so it sees the destination that the task has chosen.
         const string hook = "type filter hook prerouting priority mangle; policy accept;";
         IEnumerable<IGrouping<bool, NetworkAddress>> nodes = table
-            .Nodes.SelectMany(static node => (NetworkAddress[])[node.Address, node.SessionAddress])
+            .Nodes.SelectMany(static node => (NetworkAddress[])[node.Address, node.SessionAddress, .. node.Addresses])
             .Where(static address => !address.IsNone)
             .Distinct()
             .Order()

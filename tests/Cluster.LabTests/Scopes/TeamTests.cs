@@ -33,6 +33,7 @@ public sealed class TeamTests(SmallLabFixture fixture, ITestOutputHelper output)
             string[] closed =
             [
                 $"{manager} 2377",
+                $"fd00:99::{manager.Split('.')[^1]} 2377",
                 $"{manager} {DashboardPort}",
                 $"{Lab.AddressOf("w1")} {DashboardPort}",
             ];

@@ -29,7 +29,8 @@ internal static class EndpointItems
             Encryption = view.Cluster?.Encryption ?? EncryptionStage.Off,
             IsDown = view.Cluster is { Encryption: not EncryptionStage.Off } && node.Status.State == NodeState.Down,
             AnswersProbes = node.Description.FeatureLevel >= FeatureLevels.Fourth,
-            HasFirewalls = view.SharedTeams.Any(static team => team.IsFirewalled),
+            HasFirewalls = Teams.TeamRights.HasFirewalls(view),
+            Addresses = Teams.TeamRights.HasFirewalls(view) ? node.Description.Addresses : [],
         })
         : null;
 
@@ -60,7 +61,7 @@ internal static class EndpointItems
         before is null || after is null || before.DataPathAddress != after.DataPathAddress
             || before.Status.Address != after.Status.Address || before.Spec.Name != after.Spec.Name
             || before.Description.Os != after.Description.Os || before.Description.FeatureLevel != after.Description.FeatureLevel
-            || before.Description.Architecture != after.Description.Architecture
+            || before.Description.Architecture != after.Description.Architecture || before.Description.Addresses != after.Description.Addresses
             || before.Status.State == NodeState.Down != (after.Status.State == NodeState.Down)
             || before.Description.TunnelKeys != after.Description.TunnelKeys || before.Description.Attachments != after.Description.Attachments;
 

@@ -36,7 +36,7 @@ internal sealed class HeldVolumeRequests(IVolumeFiles files, StandaloneContainer
                 Id = stage.Id,
                 Path = stage.Path,
                 LeasePath = stage.LeasePath,
-                Label = $"{stage.Id},{Path.GetFileName(stage.LeasePath)}",
+                Label = stage.Id,
             },
             ct
         );

@@ -1,5 +1,6 @@
 using Cluster.Backups.Catalog;
 using Cluster.Model.Volumes;
+using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Backups.Volumes;
 
@@ -10,6 +11,8 @@ namespace Cluster.Backups.Volumes;
 internal sealed class LeasedRestore(CliContext context, string root)
 {
     private const string WrittenField = "wchar: ";
+    private const string Cancelled = "the restore was cancelled";
+    private const string Used = "another job has written to the directory of this restore: restore again";
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
@@ -17,6 +20,7 @@ internal sealed class LeasedRestore(CliContext context, string root)
 
     public async Task RunAsync(LocalRepository repository, string id, CancellationToken ct)
     {
+        using SafeFileHandle? lease = Directory.Exists(root + BackupJobLayout.LeaseDirectory) ? TakeLease() : null;
         using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(ct);
         Task restoring = repository.RestoreAsync(id, processId => _processId = processId, ending.Token);
         while (await Task.WhenAny(restoring, Task.Delay(Period, context.Time, CancellationToken.None)) != restoring)
@@ -25,7 +29,7 @@ internal sealed class LeasedRestore(CliContext context, string root)
             {
                 await ending.CancelAsync();
                 await restoring.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                throw new CliException("the restore was cancelled");
+                throw new CliException(Cancelled);
             }
 
             if (ReadWrittenBytes() is { } bytes)
@@ -35,6 +39,30 @@ internal sealed class LeasedRestore(CliContext context, string root)
         }
 
         await restoring;
+    }
+
+    /// <summary>restic follows the symbolic links that it finds, so it must be the first and only writer of its directory.</summary>
+    private SafeFileHandle TakeLease()
+    {
+        SafeFileHandle lease;
+        try
+        {
+            string file = Path.Combine(root + BackupJobLayout.LeaseDirectory, BackupJobLayout.LeaseFile);
+            lease = File.OpenHandle(file, FileMode.Open, FileAccess.Read, FileShare.None);
+        }
+        catch (IOException e)
+        {
+            throw new CliException(e is FileNotFoundException ? Cancelled : Used);
+        }
+
+        bool hasEnded = HasLeaseEnded();
+        if (!hasEnded && !Directory.EnumerateFileSystemEntries(root + BackupJobLayout.Data).Any())
+        {
+            return lease;
+        }
+
+        lease.Dispose();
+        throw new CliException(hasEnded ? Cancelled : Used);
     }
 
     /// <summary>A restore straight into a volume has no lease.</summary>

@@ -21,31 +21,20 @@ internal static partial class StageMounts
             return [];
         }
 
-        if (label.Split(',') is not [var tree, var lease])
+        string spare = Path.Combine(volumes, label);
+        string lease = spare + BackupJobLayout.LeaseSuffix;
+        if (!SpareName().IsMatch(label) || !Directory.Exists(spare) || !Directory.Exists(lease))
         {
-            throw Gone();
+            throw new RuntimeException("the node has given up this restore: restore again", IsTemporary: false);
         }
 
+        string tree = Directory.ResolveLinkTarget(spare, returnFinalTarget: true)?.FullName ?? spare;
         return
         [
-            new(BackupJobLayout.Data, "bind", Find(volumes, tree), ["rbind", "rprivate", "rw"]),
-            new(BackupJobLayout.LeaseDirectory, "bind", Find(volumes, lease), ["rbind", "rprivate", "ro"]),
+            new(BackupJobLayout.Data, "bind", tree, ["rbind", "rprivate", "rw"]),
+            new(BackupJobLayout.LeaseDirectory, "bind", lease, ["rbind", "rprivate", "ro"]),
         ];
     }
-
-    private static string Find(string volumes, string spare)
-    {
-        string path = Path.Combine(volumes, spare);
-        if (!SpareName().IsMatch(spare) || !Directory.Exists(path))
-        {
-            throw Gone();
-        }
-
-        return Directory.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path;
-    }
-
-    private static RuntimeException Gone() =>
-        new("the node has given up this restore: restore again", IsTemporary: false);
 
     [GeneratedRegex(@"\A\.spare-[0-9a-f]{32}\z")]
     private static partial Regex SpareName();

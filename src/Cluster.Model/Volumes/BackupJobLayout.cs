@@ -24,7 +24,11 @@ public static class BackupJobLayout
     /// <summary>A directory in which <see cref="LeaseFile"/> exists while the node keeps a restore's files.</summary>
     public const string LeaseDirectory = "/run/restore";
 
+    /// <summary>The job that fills the directory holds an flock(2) on it.</summary>
     public const string LeaseFile = "lease";
+
+    /// <summary>On the node, the lease's directory has the name of the restore's directory with this ending.</summary>
+    public const string LeaseSuffix = ".lease";
 
     /// <summary>The directory with the files of the credentials.</summary>
     public const string Secrets = "/run/secrets";

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Cluster.Containers.Volumes;
 using Cluster.Model.Volumes;
 using Cluster.Volumes.Pool;
+using Microsoft.Win32.SafeHandles;
 
 namespace Cluster.Volumes.Backups;
 
@@ -39,7 +40,7 @@ internal sealed class RestoreStages(VolumeStore store, VolumePool pool, TimeProv
         {
             pool.Quotas.Enroll(tree);
             RequireSpace(tree, sizeBytes);
-            lease = store.CreateSpare(trees: null);
+            lease = Directory.CreateDirectory(tree + BackupJobLayout.LeaseSuffix).FullName;
             File.WriteAllBytes(Path.Combine(lease, BackupJobLayout.LeaseFile), []);
         }
         catch
@@ -59,13 +60,36 @@ internal sealed class RestoreStages(VolumeStore store, VolumePool pool, TimeProv
     }
 
     /// <summary>Hands the tree of a stage over to the caller, who must delete it or make a volume of it.</summary>
-    public string Take(string id) =>
-        _trees.TryRemove(id, out string? tree)
-            ? tree
-            : throw new RuntimeException(
-                "the node has discarded the downloaded files: restore again",
-                IsTemporary: false
-            );
+    public string Take(string id)
+    {
+        if (_trees.TryGetValue(id, out string? tree))
+        {
+            EndLease(Path.Combine(tree + BackupJobLayout.LeaseSuffix, BackupJobLayout.LeaseFile));
+        }
+
+        return _trees.TryRemove(id, out tree) ? tree : throw Discarded();
+    }
+
+    private static RuntimeException Discarded() =>
+        new("the node has discarded the downloaded files: restore again", IsTemporary: false);
+
+    /// <summary>Fails while a job writes to the stage, and keeps any other from beginning.</summary>
+    private static void EndLease(string file)
+    {
+        try
+        {
+            using SafeFileHandle locked = File.OpenHandle(file, FileMode.Open, FileAccess.Read, FileShare.None);
+            File.Delete(file);
+        }
+        catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
+        {
+            throw Discarded();
+        }
+        catch (IOException e)
+        {
+            throw new RuntimeException("the backup is still being downloaded", IsTemporary: false, e);
+        }
+    }
 
     private static void RequireSpace(string tree, long sizeBytes)
     {

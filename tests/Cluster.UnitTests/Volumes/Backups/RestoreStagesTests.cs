@@ -73,6 +73,41 @@ public sealed class RestoreStagesTests : IDisposable
     }
 
     [Fact]
+    public async Task A_stage_becomes_a_volume_only_when_no_job_can_write_to_it()
+    {
+        await using IVolumeStage stage = await StageAsync();
+        string lease = Path.Combine(stage.LeasePath, BackupJobLayout.LeaseFile);
+        using (File.OpenHandle(lease, FileMode.Open, FileAccess.Read, FileShare.None))
+        {
+            await Assert.ThrowsAsync<RuntimeException>(() => CommitAsync(stage, keepAs: null));
+        }
+
+        Assert.Empty(_node.Store.Named());
+        await CommitAsync(stage, keepAs: null);
+        Assert.False(File.Exists(lease));
+    }
+
+    [Fact]
+    public async Task A_job_writes_only_to_a_stage_that_no_other_job_has_used()
+    {
+        using JobSandbox sandbox = new();
+        sandbox.Fake("restic", "touch $ROOT/ran");
+        sandbox.Write("run/restore/lease", "");
+        ServiceSpec job = JobSandbox.Job(BackupActions.Restore, "ab");
+
+        (await sandbox.RunAsync(job)).AssertFailed("another job");
+        File.Delete(sandbox.PathOf("data/file"));
+        using (File.OpenHandle(sandbox.PathOf("run/restore/lease"), FileMode.Open, FileAccess.Read, FileShare.None))
+        {
+            (await sandbox.RunAsync(job)).AssertFailed("another job");
+        }
+
+        Assert.False(File.Exists(sandbox.PathOf("ran")));
+        (await sandbox.RunAsync(job)).OrFail();
+        Assert.True(File.Exists(sandbox.PathOf("ran")));
+    }
+
+    [Fact]
     public async Task A_restart_discards_the_stage()
     {
         await using IVolumeStage stage = await StageAsync();

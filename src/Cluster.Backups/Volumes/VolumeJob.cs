@@ -89,13 +89,15 @@ internal sealed class VolumeJob(CliContext context, string root)
             return;
         }
 
+        // A copy of the volume in another cluster may have the same id.
+        string[] own = Share is { } share ? [series, share.OwnTag] : [series];
         if (BackupTags.ValueOf(tags, BackupTags.VolumeId) is not { } id)
         {
             await NoteAsync(
                 "no backup is deleted: the volume has no id, which tells its backups from those of a namesake"
             );
         }
-        else if (!await repository.ExpireAsync(volume, [BackupTags.VolumeId + id, series], keep, ct))
+        else if (!await repository.ExpireAsync(volume, [BackupTags.VolumeId + id, .. own], keep, ct))
         {
             await NoteAsync("the repository is still locked, so a later run deletes the old backups");
         }

@@ -26,9 +26,10 @@ internal sealed class CliMounts(string runDirectory, string programDirectory)
     public IEnumerable<OciMount> Make(ContainerSpec container, Func<string> makeTaskDirectory)
     {
         // A label alone is not enough, because it can come from an image that nobody trusts.
-        bool getsSocket =
-            container.Labels.Get(BackupLabels.Cli) is not null && container.Image == VolumeSnapshotNames.ResticImage;
-        bool getsEngine = container.Labels.Get(BackupLabels.Engine) is not null && !container.Secrets.IsEmpty;
+        bool isOfNode = container.Image == VolumeSnapshotNames.ResticImage;
+        bool getsSocket = container.Labels.Get(BackupLabels.Cli) is not null && isOfNode;
+        bool getsEngine =
+            container.Labels.Get(BackupLabels.Engine) is not null && (isOfNode || !container.Secrets.IsEmpty);
         if (!getsSocket && !getsEngine)
         {
             return [];

@@ -31,6 +31,15 @@ public static class TeamBackups
 
         ServiceSpec job = WithoutRepository(spec);
         TeamShare share = ShareOf(view, job);
+
+        // A restore writes files that the team has chosen, so it can write nothing else: not even a cache.
+        bool isRestore = job.Container.Command is [.., BackupActions.Restore];
+        IEnumerable<string> settings = schedule.Container.Env.Where(setting =>
+            !IsTimeout(setting) && !(isRestore && setting == BackupJobLayout.CacheSetting)
+        );
+        IEnumerable<Mount> mounts = schedule
+            .Container.Mounts.Where(static mount => !IsData(mount))
+            .Select(mount => mount with { ReadOnly = mount.ReadOnly || isRestore });
         return job with
         {
             Labels = job.Labels.With(BackupLabels.Address, schedule.Labels.Get(BackupLabels.Address) ?? ""),
@@ -38,14 +47,15 @@ public static class TeamBackups
             {
                 Env =
                 [
-                    .. schedule.Container.Env.Where(static setting => !IsTimeout(setting)),
+                    .. settings,
                     .. job.Container.Env,
                     $"{BackupJobLayout.SeriesVariable}={TeamShare.Series}",
                     $"{BackupJobLayout.TagsVariable}={share.OwnTag}",
                     $"{BackupJobLayout.MustExistVariable}=1",
                     share.Setting,
                 ],
-                Mounts = [.. job.Container.Mounts, .. schedule.Container.Mounts.Where(static mount => !IsData(mount))],
+                Mounts = [.. job.Container.Mounts, .. mounts],
+                ReadOnlyRoot = isRestore,
                 Secrets = schedule.Container.Secrets,
             },
         };
@@ -75,6 +85,7 @@ public static class TeamBackups
             {
                 Env = [.. job.Container.Env.Where(IsTimeout)],
                 Mounts = [.. job.Container.Mounts.Where(IsData)],
+                ReadOnlyRoot = false,
                 Secrets = [],
             },
         };

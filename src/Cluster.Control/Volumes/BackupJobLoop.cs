@@ -79,23 +79,24 @@ internal sealed class BackupJobLoop : IControlLoop
     private static ServiceSpec? ScheduleOf(object? row) =>
         row is ServiceRecord service && BackupLabels.IsScheduledJob(service) ? service.Spec : null;
 
-    private static ServiceSpec? FindWanted(StoreView view, ServiceSpec spec)
+    private static ServiceSpec? FindWanted(StoreView view, ServiceRecord service)
     {
+        ServiceSpec spec = service.Spec;
         if (TeamBackups.FollowsCluster(spec))
         {
             return TeamBackups.Follow(view, spec);
         }
 
+        // The end of a run changes the service, which brings it here again.
+        bool isRunning = service.Job?.Present is { State: JobRunState.Running };
         bool mayUpgrade =
             BackupJobUpgrade.IsOutdated(spec) && view.Cluster is { FeatureLevel: >= FeatureLevels.Fourth };
-        return mayUpgrade ? BackupJobUpgrade.Upgrade(spec, view.Nodes) : null;
+        return mayUpgrade && !isRunning ? BackupJobUpgrade.Upgrade(spec, view.Nodes) : null;
     }
 
     private static void Update(WorkingTransaction transaction, ServiceRecord service, ReconcileContext context)
     {
-        // A new spec would end a run. The end of the run changes the service, which brings it here again.
-        bool isRunning = service.Job?.Present is { State: JobRunState.Running };
-        if (isRunning || FindWanted(transaction, service.Spec) is not { } spec || spec == service.Spec)
+        if (FindWanted(transaction, service) is not { } spec || spec == service.Spec)
         {
             return;
         }

@@ -61,6 +61,13 @@ internal static partial class BackupJobRights
         };
     }
 
+    /// <summary>Quotas and the firewall go by the service's labels, while its running tasks keep what they were started with.</summary>
+    public static ClusterError? CheckChange(ServiceSpec before, ServiceSpec after) =>
+        before.Labels.Get(BackupLabels.Stack) == after.Labels.Get(BackupLabels.Stack)
+        && before.Labels.Get(BackupLabels.SharedFor) == after.Labels.Get(BackupLabels.SharedFor)
+            ? null
+            : Denial.Of("the labels of a backup job cannot be added, changed or removed: create another service");
+
     public static ClusterError? Check(ScopedView view, ServiceSpec spec, bool isNew)
     {
         string stack = spec.Labels.Get(BackupLabels.Stack)!;

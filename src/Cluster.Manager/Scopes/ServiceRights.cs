@@ -22,6 +22,11 @@ internal static class ServiceRights
     public static ClusterError? Check(this ScopedView view, ServiceSpec spec, ServiceRecord? present)
     {
         bool isOwn = view.Owns(present);
+        if (isOwn && BackupJobRights.CheckChange(present!.Spec, spec) is { } changed)
+        {
+            return changed.In($"service {spec.Name}");
+        }
+
         if (Control.Teams.TeamBackups.IsOfTeam(spec))
         {
             bool isUnchanged = isOwn && present!.Spec == spec;

@@ -139,7 +139,7 @@ public sealed class TeamBackupTests
     }
 
     [Fact]
-    public void A_running_job_follows_when_its_run_has_ended()
+    public void A_run_in_progress_goes_on_when_its_job_follows()
     {
         _scene.AddNode();
         AddNightlyJob();
@@ -147,11 +147,35 @@ public sealed class TeamBackupTests
         TaskRecord run = Assert.Single(_scene.State.TasksOfService(NightlyJob().Id));
 
         Reschedule(OfCluster with { Address = "/elsewhere" });
-        Assert.Equal("/backups", NightlyJob().Spec.Labels.Get(BackupLabels.Address));
 
-        _scene.Control.Report(run, TaskState.Complete);
-        _scene.Control.Advance(TimeSpan.FromSeconds(1));
         Assert.Equal("/elsewhere", NightlyJob().Spec.Labels.Get(BackupLabels.Address));
+        Assert.Equal(run, Assert.Single(_scene.State.TasksOfService(NightlyJob().Id)));
+    }
+
+    [Fact]
+    public void A_restore_from_the_clusters_repository_can_write_only_its_data()
+    {
+        BackupRepository shared = OfCluster with { IsShared = true, Team = new("shop", "shop_data", ClusterJob: null) };
+        ServiceSpec asked = shared.EngineJob("restore", BackupActions.Restore, ["ab"], [], TimeSpan.Zero);
+
+        ServiceRecord job = _scene.Do(_scene.Create(TeamBackups.WithRepository(_scene.State, asked).Value));
+
+        Assert.True(job.Spec.Container.ReadOnlyRoot);
+        Assert.True(Assert.Single(job.Spec.Container.Mounts).ReadOnly);
+        Assert.Null(View().Check(job.Spec, present: null));
+        Assert.NotNull(View().Check(In(static one => one with { ReadOnlyRoot = false })(job.Spec), job));
+    }
+
+    [Fact]
+    public void A_job_with_the_teams_own_code_cannot_become_a_backup_job()
+    {
+        AddNightlyJob();
+        ServiceSpec backup = NightlyJob().Spec with { Name = "shop_work" };
+        ServiceSpec plain = SpecOf("shop", "work") with { Mode = ServiceMode.ReplicatedJob };
+        ServiceRecord work = NightlyJob() with { Spec = plain };
+
+        Assert.Null(View().Check(backup, present: null));
+        Assert.Contains("labels of a backup job", View().Check(backup, work)?.Message, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -1,5 +1,6 @@
 using Cluster.Backups.Catalog;
 using Cluster.Backups.Volumes;
+using Cluster.Model.Backups;
 using Cluster.Model.Specs;
 using Cluster.Model.Volumes;
 using Xunit;
@@ -199,11 +200,27 @@ public sealed class VolumeJobTests : IDisposable
     [Fact]
     public async Task Stops_a_restore_whose_node_has_given_it_up()
     {
-        FakeRestic("case $* in *--help) exit; esac; exec sleep 600");
-        Directory.CreateDirectory(_sandbox.PathOf("run/restore"));
+        FakeRestic("case $* in *--help) exit; esac; rm $ROOT/run/restore/lease; exec sleep 600");
+        _sandbox.Write("run/restore/lease", "");
+        File.Delete(_sandbox.PathOf("data/file"));
         (await _sandbox.RunAsync(JobSandbox.Job(BackupActions.Restore, "abc"))).AssertFailed(
             "the restore was cancelled"
         );
+    }
+
+    [Fact]
+    public async Task A_team_expires_only_the_backups_that_it_has_made_in_this_cluster()
+    {
+        FakeRestic("");
+        _sandbox.Write($".{BackupTags.Directory}/db", $"{BackupTags.VolumeId}7");
+        ServiceSpec job = JobSandbox.Repository.Backup("job", "db", new() { Keep = ["--keep-last=1"] });
+        string share = new TeamShare("one", "shop", "db").Setting;
+
+        (
+            await _sandbox.RunAsync(job with { Container = job.Container with { Env = [.. job.Container.Env, share] } })
+        ).OrFail();
+
+        Assert.Contains(",team-of=one ", Calls.Last(), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -13,6 +13,9 @@ public sealed class TeamTests(SmallLabFixture fixture, ITestOutputHelper output)
     private const int DashboardPort = 2379;
     private const int PublishedPort = 8187;
 
+    /// <summary>An address of the manager that the cluster does not use.</summary>
+    private const string SecondAddress = "10.99.0.111";
+
     private Lab _lab = null!;
     private CancellationToken _ct;
 
@@ -30,10 +33,11 @@ public sealed class TeamTests(SmallLabFixture fixture, ITestOutputHelper output)
                 "lab/web:1"
             );
             string manager = Lab.AddressOf("m1");
+            await ChangeSecondAddressAsync("add");
             string[] closed =
             [
                 $"{manager} 2377",
-                $"fd00:99::{manager.Split('.')[^1]} 2377",
+                $"{SecondAddress} 2377",
                 $"{manager} {DashboardPort}",
                 $"{Lab.AddressOf("w1")} {DashboardPort}",
             ];
@@ -44,6 +48,7 @@ public sealed class TeamTests(SmallLabFixture fixture, ITestOutputHelper output)
                 .OrThrow()
                 .Output;
             Assert.Contains("ip daddr 169.254.0.0/16 reject", rules, StringComparison.Ordinal);
+            Assert.Matches("ip6 daddr .*fd00:99::11.* reject", rules);
 
             await team.WriteAsync("image/Dockerfile", $"FROM lab/web:1\nRUN nc {manager} {DashboardPort} -e true\n");
             string[] build = ["cluster", "image", "build", "-t", "fen-probe:1", team.PathOf("image")];
@@ -60,6 +65,7 @@ public sealed class TeamTests(SmallLabFixture fixture, ITestOutputHelper output)
             await AdminAsync("auth", "team", "update", "fen", "--grant-rm", "node-access");
             await ReachesAsync(closed, isOpen: false);
             await AdminAsync("image", "rm", "fen-probe:1");
+            await ChangeSecondAddressAsync("delete");
         });
 
     [Fact]
@@ -272,6 +278,9 @@ public sealed class TeamTests(SmallLabFixture fixture, ITestOutputHelper output)
             return result.Output == expected ? null : result.Output + result.Errors;
         }
     }
+
+    private async Task ChangeSecondAddressAsync(string verb) =>
+        (await _lab.ExecuteAsync("m1", ["ip", "address", verb, $"{SecondAddress}/24", "dev", "eth0"], _ct)).OrThrow();
 
     private async Task<string> AdminAsync(params string[] arguments) =>
         (await _lab.ClusterAsync(arguments, _ct)).OrThrow().Output;

@@ -50,6 +50,13 @@ internal static class WaitingServices
         await context.Error.WriteLineAsync("'cluster service update --release-volumes SERVICE' starts them elsewhere without that data");
     }
 
+    /// <summary>Names the data that services have used and no longer mount, or returns null.</summary>
+    public static string? DescribeUnused(IReadOnlyList<VolumeClaim> claims)
+    {
+        VolumeClaim[] unused = [.. claims.Where(claim => !claims.Any(other => other.Volume == claim.Volume && other.IsServiceThere))];
+        return unused.Length == 0 ? null : VolumesOf(unused);
+    }
+
     /// <summary>Returns one text for each service that still exists.</summary>
     public static IEnumerable<string> Describe(IEnumerable<VolumeClaim> claims) => claims.Where(static claim => claim.IsServiceThere)
         .GroupBy(static claim => claim.Service, StringComparer.Ordinal)

@@ -263,6 +263,15 @@ public sealed class NodeCommandTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Names_the_data_of_a_removed_node_that_no_service_mounts()
+    {
+        _daemon.Control.Claims.Add(Records.Claim("db", "old"));
+        _daemon.Control.Claims[^1].IsServiceThere = false;
+        CliResult result = await _daemon.RunAsync("node", "rm", "w1");
+        Assert.StartsWith("data that no service mounts (volume old) stays on the disk of w1\n", result.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Says_which_labels_a_machine_lacks_that_has_joined_again()
     {
         Assert.Contains("loses its labels", (await _daemon.RunAsync("node", "leave", "-f")).Error, StringComparison.Ordinal);

@@ -15,10 +15,6 @@ internal sealed class VolumeJob(CliContext context, string root)
 {
     private const string NotInJob = "only backup jobs run this command: use 'cluster volume backup'";
 
-    private const string NoClusterRepository =
-        "the cluster's backups are no longer scheduled, so this job has no repository: ask an administrator to run "
-        + "'cluster backup schedule', or replace the job with one that has --to";
-
     private bool MustExist => context.Environment(BackupJobLayout.MustExistVariable) is { Length: > 0 };
 
     /// <summary>Null for a job that may read the whole repository.</summary>
@@ -30,7 +26,7 @@ internal sealed class VolumeJob(CliContext context, string root)
     public async Task RunAsync(string[] words, CancellationToken ct)
     {
         string location = context.Environment(BackupJobLayout.LocationVariable)
-            ?? throw new CliException(Share is null ? NotInJob : NoClusterRepository);
+            ?? throw new CliException(Share is null ? NotInJob : BackupJobs.NoClusterRepository);
         string address = context.Environment(BackupJobLayout.AddressVariable) ?? location;
         Dictionary<Credential, byte[]> credentials = Credential.ReadSecrets(location, root + BackupJobLayout.Secrets);
         using LocalRepository repository = new(context, address, location, credentials);

@@ -68,6 +68,11 @@ internal static class JobRules
 
     private static string? FindFailureReason(JobStatus job, ServiceFacts facts)
     {
+        if (Teams.TeamBackups.LacksRepository(facts.Service.Spec))
+        {
+            return BackupJobs.NoClusterRepository;
+        }
+
         // By default a job is retried without end, so its run never fails.
         if (facts.Restarted is [var slot, ..])
         {

@@ -16,6 +16,9 @@ public static class TeamBackups
     public static bool FollowsCluster(ServiceSpec spec) =>
         spec.Schedule is not null && spec.Labels.Get(BackupLabels.SharedFor) is not null;
 
+    /// <summary>Whether <see cref="Follow"/> has taken the repository away, so that every run fails.</summary>
+    public static bool LacksRepository(ServiceSpec spec) => FollowsCluster(spec) && spec.Container.Secrets.IsEmpty;
+
     /// <summary>Adds the repository to a job that asks for it. Any other spec stays as it is.</summary>
     public static Result<ServiceSpec> WithRepository(StoreView view, ServiceSpec spec)
     {
@@ -26,7 +29,7 @@ public static class TeamBackups
 
         if (BackupLabels.FindScheduledJob(view.Services)?.Spec is not { } schedule)
         {
-            return ClusterError.FailedPrecondition("the cluster has no scheduled backup: name a repository");
+            return ClusterError.FailedPrecondition(BackupJobs.NoClusterRepository);
         }
 
         ServiceSpec job = WithoutRepository(spec);

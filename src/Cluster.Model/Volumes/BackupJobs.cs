@@ -12,6 +12,11 @@ public static class BackupJobs
     /// <summary>Marks a job that a command runs once and then removes. The managers remove it if that fails.</summary>
     public const string TemporaryLabel = "cluster.backup.temporary";
 
+    /// <summary>Why the job of a team has no repository.</summary>
+    public const string NoClusterRepository =
+        "the cluster has no scheduled backup, whose repository the job would use: ask an administrator to run "
+        + "'cluster backup schedule', or create a job with --to";
+
     /// <summary>The series of the backups that <c>volume backup create</c> makes.</summary>
     public const string DefaultSeries = "volume";
 

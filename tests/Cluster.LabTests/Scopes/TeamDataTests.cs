@@ -58,7 +58,7 @@ public sealed class TeamDataTests(ITestOutputHelper output)
 
         await RestoreFromOwnRepositoryAsync(own);
         await RestoreFromClusterBackupAsync();
-        await FollowClusterRepositoryAsync();
+        await FollowClusterRepositoryAsync(webhook);
 
         await _lab.ClusterAsync(["backup", "verify", "shop", "--service", "db", "--", "false"], _ct);
         WebhookMessage drill = await webhook.WaitForAsync("firing", static one => one.Kind == "drill-failed", _ct);
@@ -143,20 +143,23 @@ public sealed class TeamDataTests(ITestOutputHelper output)
         await IsRefusedAsync("quota", "service scale shop_db=2");
     }
 
-    private async Task FollowClusterRepositoryAsync()
+    private async Task FollowClusterRepositoryAsync(WebhookReceiver webhook)
     {
         const string Job = "shop_nightly";
         await TeamAsync("volume backup create --schedule @yearly --name nightly shop_db_data");
         await AdminAsync("backup unschedule");
+        WebhookMessage alert = await webhook.WaitForAsync("firing", static one => one.Kind == "backup-failed", _ct);
+        Assert.Contains("no scheduled backup", alert.Json.ToJsonString(), StringComparison.Ordinal);
         await IsRefusedAsync("no scheduled backup", $"service update --force {Job}");
         await _lab.ClusterAsync(["service", "update", "--force", Job], _ct);
-        Assert.Contains("no longer scheduled", await LogOfAsync(Job), StringComparison.Ordinal);
+        Assert.Contains("no scheduled backup", await LogOfAsync(Job), StringComparison.Ordinal);
 
         string directory = Directory.CreateDirectory(_team.PathOf("moved")).FullName;
         await AdminAsync($"backup schedule --to {directory} --schedule @yearly");
         await AdminAsync("backup run");
         await WriteRowsAsync("fourth");
         await TeamAsync($"service update --force {Job}");
+        await webhook.WaitForAsync("resolved", static one => one.Kind == "backup-failed", _ct);
         await WriteRowsAsync("lost");
         await TeamAsync("volume backup restore shop_db_data");
         await HasRowsAsync("fourth");

@@ -122,6 +122,13 @@ internal sealed class BackupScheduleCommand : CliCommand
         await DataReport.PrintPlanAsync(daemon, Context, state, schedule.Scope, ct);
         await PrintAsync(stored.ToModel(), flags, address == before?.Repository.Address ? null : generated);
         await new DrillJobs(daemon, Context).FollowAsync(schedule.Repository, ct);
+        if (before is not null && before.Repository.Address != address)
+        {
+            await Context.Error.WriteLineAsync(
+                $"note: the earlier backups stay in {before.Repository.Address}. Restores, drills and the jobs of teams "
+                    + "now use the new repository, so run 'cluster backup run' soon"
+            );
+        }
     }
 
     /// <summary>Returns the name of the secret that has the credential, or that will have it.</summary>

@@ -93,10 +93,12 @@ internal abstract class VolumeBackupCommand : VolumeCommand
             }
         }
 
+        bool followsCluster = services.Any(service => service.Spec.Labels.Get(BackupLabels.SharedFor) == volume);
+        string holder = followsCluster ? "the cluster" : $"volume {volume}";
         string because =
             known.Length > 1
                 ? $"volume {volume} has several backup jobs"
-                : $"volume {volume} has no scheduled backup to take it from";
+                : $"{holder} has no scheduled backup to take it from";
         BackupRepository? usual = known is [var only] ? only : null;
         BackupRepository repository = await Repository.ReadAsync(Context, flags, usual, because, secrets, ct);
 

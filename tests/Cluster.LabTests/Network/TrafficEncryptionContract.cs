@@ -111,7 +111,7 @@ internal static class TrafficEncryptionContract
             foreach (TestNode node in cluster.Nodes)
                 await node.MaintainAsync();
             await goOnAsync();
-            await cluster.TellAsync();
+            await cluster.DistributeKeysAsync();
             await goOnAsync();
         }
     }

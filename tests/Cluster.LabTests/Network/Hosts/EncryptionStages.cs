@@ -1,7 +1,9 @@
 using Cluster.Agent.Networking;
 using Cluster.Model.Encryption;
 using Cluster.Model.Ids;
+using Cluster.Model.Objects;
 using Cluster.Model.Specs;
+using Cluster.Network.Encryption;
 
 namespace Cluster.LabTests.Network.Hosts;
 
@@ -41,6 +43,25 @@ internal static class EncryptionStages
         }
     }
 
+    /// <summary>
+    /// Distributes the keys, and waits until every device sends to the newest key of each other node. A real cluster
+    /// has a whole key period for that before the older key is retired.
+    /// </summary>
+    public static async Task DistributeKeysAsync(this TestCluster cluster)
+    {
+        long start = TimeProvider.System.GetTimestamp();
+        while (true)
+        {
+            await cluster.TellAsync();
+            bool[] hasMoved = await Task.WhenAll(cluster.Nodes.Select(node => UsesNewestKeysAsync(cluster, node)));
+            if (!hasMoved.Contains(false))
+                return;
+            if (TimeProvider.System.GetElapsedTime(start) > Patience)
+                throw new TimeoutException("a node still sends to an older key");
+            await Task.Delay(Pause, TimeProvider.System);
+        }
+    }
+
     /// <summary>Goes through all stages.</summary>
     public static async Task EncryptAsync(this TestCluster cluster)
     {
@@ -49,5 +70,25 @@ internal static class EncryptionStages
             await node.MissesAsync();
         await cluster.EnterAsync(EncryptionStage.Sending);
         await cluster.EnterAsync(EncryptionStage.Required);
+    }
+
+    private static async Task<bool> UsesNewestKeysAsync(TestCluster cluster, TestNode node)
+    {
+        foreach (TunnelKey own in node.Plane.TunnelKeysOf(node.Id))
+        {
+            string[] arguments = ["show", InnerAddress.DeviceNameOf(own), "allowed-ips"];
+            (_, string output, _) = await node.Thread.RunAsync(() =>
+                Cluster.Agent.Hosting.Tool.RunAsync("wg", "wireguard-tools", arguments, null, CancellationToken.None)
+            );
+            string[][] peers = [.. output.Split('\n').Select(static line => line.Split('\t', ' '))];
+            foreach (TestNode other in cluster.Nodes.Where(other => other != node))
+            {
+                string newest = other.Plane.TunnelKeysOf(other.Id)[^1].ToString();
+                if (!peers.Any(peer => peer[0] == newest && peer.Contains($"{other.Address}/32")))
+                    return false;
+            }
+        }
+
+        return true;
     }
 }

@@ -28,6 +28,7 @@ internal sealed class NodeFilters
     private readonly int _maxReplicasPerNode;
     private readonly bool _isGlobal;
     private readonly bool _needsThirdLevel;
+    private readonly bool _needsFourthLevel;
     private readonly bool _isFirewalled;
     private readonly bool _isAllEncrypted;
     private readonly Func<SlotClaim, bool> _isOwn;
@@ -52,6 +53,7 @@ internal sealed class NodeFilters
         _isGlobal = service.Spec.Mode is ServiceMode.Global or ServiceMode.GlobalJob;
         _needsThirdLevel = template.Container.NeedsThirdLevelAgent();
         _isFirewalled = Teams.TeamRights.IsFirewalled(view, service.Spec);
+        _needsFourthLevel = _isFirewalled || _container.NeedsFourthLevel() || _resources.NeedsFourthLevel() || BackupJobs.NeedsEngine(_container);
         _isAllEncrypted = view.Cluster is { NeedsWireGuard: true };
         _isOwn = claim => claim.Heir.ServiceId == service.Id && claim.Heir.Template == template.Id && (slot == 0 || claim.Heir.Slot == slot)
             && SchedulerLoop.IsPending(claim.Heir);
@@ -291,8 +293,7 @@ internal sealed class NodeFilters
         Model.Doctor.CgroupControllers.FindNeeded(_resources, node.Description.MissingControllers);
 
     private bool IsTooOld(NodeRecord node) => (_needsThirdLevel && !node.Description.RunsThirdLevelTasks)
-        || (node.Description.FeatureLevel < FeatureLevels.Fourth
-            && (_isFirewalled || _container.NeedsFourthLevel() || _resources.NeedsFourthLevel() || BackupJobs.NeedsEngine(_container)));
+        || (_needsFourthLevel && node.Description.FeatureLevel < FeatureLevels.Fourth);
 
     /// <summary>
     /// Returns a privilege that the task needs and the node does not allow, or null if there is none.

@@ -160,7 +160,7 @@ public sealed class NodeProtectionTests(ITestOutputHelper output)
     {
         string printed = "";
         await Eventually.HoldsAsync(
-            $"{command[0]} prints {string.Join(", ", texts)}",
+            $"'{string.Join(' ', command)}' prints {string.Join(", ", texts)}",
             Eventually.Patience,
             FindLackAsync,
             _ct
@@ -169,8 +169,10 @@ public sealed class NodeProtectionTests(ITestOutputHelper output)
 
         async Task<string?> FindLackAsync(CancellationToken ct)
         {
-            printed = (await _lab.ClusterAsync(command, ct)).Output;
-            return texts.All(text => printed.Contains(text, StringComparison.Ordinal)) ? null : printed;
+            CommandResult result = await _lab.ClusterAsync(command, ct);
+            printed = result.Output;
+            bool hasAll = texts.All(text => printed.Contains(text, StringComparison.Ordinal));
+            return hasAll ? null : $"exit code {result.ExitCode}\n{printed}\n{result.Errors}";
         }
     }
 

@@ -35,26 +35,7 @@ public sealed class NodeProtectionTests(ITestOutputHelper output)
         Assert.True(_lab.HasMachines);
         await StartDatabaseAsync();
 
-        // The cache is larger than the leak can get, so only its reservation tells the two apart.
-        const string Cache =
-            """sleep 9999 | awk 'BEGIN { s = sprintf("%1000000s", ""); while (n < 380) a[n++] = s n; print "full"; fflush() } {}'""";
-        await ClusterAsync(
-            "service",
-            "create",
-            "--name",
-            "cache",
-            "--reserve-memory",
-            "420m",
-            "--entrypoint=sh",
-            "lab/web:1",
-            "-c",
-            Cache
-        );
-        await PrintsAsync(["service", "logs", "cache"], "full");
-        await SurvivesAsync("leak", Leak, "under memory pressure");
-        Assert.Single(await _lab.TasksAsync("cache", _ct));
-        await ClusterAsync("service", "rm", "--wait", "cache");
-
+        await SurvivesLeakAsync();
         await SurvivesAsync("forks", "f() { f | f & }; f; while :; do sleep 9999 & done", "pressure");
 
         // Space that is allocated and not written costs the machine that runs the tests nothing.
@@ -89,6 +70,41 @@ public sealed class NodeProtectionTests(ITestOutputHelper output)
         (await _lab.ClusterWithInputAsync(Host, Stack, ["stack", "deploy", "-c", "-", "app"], _ct)).OrThrow();
         await WritesGoOnAsync();
         _untouched = await DescribeSurvivorsAsync();
+    }
+
+    /// <summary>The cache is larger than the leak can get, so only its reservation tells the two apart.</summary>
+    private async Task SurvivesLeakAsync()
+    {
+        const int CacheMegabytes = 380;
+        string cache = $$"""
+            BEGIN {
+                s = sprintf("%1000000s", "")
+                while (n < {{CacheMegabytes}}) a[n++] = s n
+                print "full"
+                fflush()
+                system("sleep 9999")
+            }
+            """;
+        await ClusterAsync(
+            "service",
+            "create",
+            "--name",
+            "cache",
+            "--reserve-memory",
+            "420m",
+            "--init",
+            "--entrypoint=awk",
+            "lab/web:1",
+            cache
+        );
+        await PrintsAsync(["service", "logs", "cache"], "full");
+
+        await SurvivesAsync("leak", Leak, "under memory pressure");
+
+        Assert.Single(await _lab.TasksAsync("cache", _ct));
+        string used = await ClusterAsync("exec", "cache.1", "cat", "/sys/fs/cgroup/memory.current");
+        Assert.InRange(long.Parse(used, CultureInfo.InvariantCulture), CacheMegabytes * 1_000_000L, long.MaxValue);
+        await ClusterAsync("service", "rm", "--wait", "cache");
     }
 
     private async Task SurvivesAsync(string name, string script, string pressure)

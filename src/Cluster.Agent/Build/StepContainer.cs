@@ -25,7 +25,19 @@ internal sealed class StepContainer(ContainerController controller, Cancellation
         controller.Change(static container => container.Start());
         await foreach (AttachedClients.Printed printed in attachment.ReadAsync(ct)) await printAsync(printed.Stream, printed.Data);
         StandaloneContainer ended = await controller.UntilAsync(static container => !container.IsAlive, ct);
-        return ended.Status.Error.Length == 0 ? ended.Status.ExitCode : throw new RuntimeException(ended.Status.Error, IsTemporary: false);
+        if (ended.Status.Error.Length > 0)
+        {
+            throw new RuntimeException(ended.Status.Error, IsTemporary: false);
+        }
+
+        // A fast leak meets the kernel before the node evicts it, and the exit code alone would not say why.
+        if (ended.Status is { WasOutOfMemory: true, ExitCode: not 0 })
+        {
+            byte[] cause = [.. "The node ran out of memory, and the kernel killed a process of this step.\n"u8];
+            await printAsync(ContainerStream.Stderr, cause);
+        }
+
+        return ended.Status.ExitCode;
     }
 
     public async ValueTask DisposeAsync()

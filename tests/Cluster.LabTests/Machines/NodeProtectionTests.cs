@@ -135,7 +135,9 @@ public sealed class NodeProtectionTests(ITestOutputHelper output)
         CommandResult build = await _lab.ExecuteAsync(Host, ["sh", "-c", Script], Encoding.UTF8.GetBytes(file), _ct);
         output.WriteLine($"--- build\n{build.Output}\n{build.Errors}");
         Assert.NotEqual(0, build.ExitCode);
-        Assert.Contains("ran out of memory", build.Errors, StringComparison.Ordinal);
+
+        // An eviction is the build's error. If the kernel is faster, the cause is in the output of the step.
+        Assert.Contains("ran out of memory", build.Output + build.Errors, StringComparison.Ordinal);
         await PrintsAsync(["status"], "memory", "the build of greedy:1");
         await CheckSurvivorsAsync();
     }

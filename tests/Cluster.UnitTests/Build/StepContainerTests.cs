@@ -1,5 +1,7 @@
 using System.Text;
 using Cluster.Agent.Build;
+using Cluster.Agent.Runtime;
+using Cluster.Agent.Standalone;
 using Cluster.Model.Specs;
 using Cluster.UnitTests.Agent.Standalone;
 using Xunit;
@@ -16,6 +18,31 @@ public sealed class StepContainerTests : LocalMachineTest
             Assert.Equal(7, await container.RunAsync(static (_, _) => Task.CompletedTask, Ct));
         Assert.True(Machine.Machine.IsEmpty);
         Assert.Empty(Machine.Containers.All);
+    }
+
+    [Theory]
+    [InlineData(137, true, true)]
+    [InlineData(2, true, true)] // make, after its compiler was killed
+    [InlineData(0, true, false)]
+    [InlineData(137, false, false)]
+    public async Task Names_a_lack_of_memory_that_has_failed_it(int exitCode, bool wasKilled, bool isNamed)
+    {
+        await using IStepContainer container = await CreateAsync("print", "hello");
+        string errors = "";
+        Task<int> running = container.RunAsync(PrintAsync, Ct);
+        await Machine.Containers.All.Single().UntilAsync(static one => one.Status.State == LocalState.Running, Ct);
+
+        ContainerExit exit = new(exitCode, DateTimeOffset.UnixEpoch, wasKilled, WasNodeFull: wasKilled);
+        Machine.Runtime.Change(() => Machine.Machine.End(container.Id, exit));
+
+        Assert.Equal(exitCode, await running);
+        Assert.Equal(isNamed, errors.Contains("ran out of memory", StringComparison.Ordinal));
+
+        Task PrintAsync(ContainerStream stream, ReadOnlyMemory<byte> output)
+        {
+            errors += stream == ContainerStream.Stderr ? Encoding.UTF8.GetString(output.Span) : "";
+            return Task.CompletedTask;
+        }
     }
 
     [Fact]

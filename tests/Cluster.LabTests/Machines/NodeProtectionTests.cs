@@ -137,7 +137,8 @@ public sealed class NodeProtectionTests(ITestOutputHelper output)
         Assert.NotEqual(0, build.ExitCode);
 
         // An eviction is the build's error. If the kernel is faster, the cause is in the output of the step.
-        Assert.Contains("ran out of memory", build.Output + build.Errors, StringComparison.Ordinal);
+        bool wasKernelFaster = build.Errors.Contains("non-zero code: 137", StringComparison.Ordinal);
+        Assert.Contains("ran out of memory", wasKernelFaster ? build.Output : build.Errors, StringComparison.Ordinal);
         await PrintsAsync(["status"], "memory", "the build of greedy:1");
         await CheckSurvivorsAsync();
     }

@@ -24,7 +24,7 @@ public sealed class StoreSnapshot : StoreView
     public StoreSnapshot BeginIncarnation(ulong incarnation)
     {
         Model.Invariant.Check(incarnation > Incarnation, "incarnations grow");
-        return new StoreSnapshot(Math.Max(Version, incarnation << 20), incarnation, Time, CopyTables());
+        return new StoreSnapshot(Math.Max(Version, StartOf(incarnation)), incarnation, Time, CopyTables());
     }
 
     /// <summary>Returns a writable copy of the tables.</summary>

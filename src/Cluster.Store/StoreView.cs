@@ -29,11 +29,16 @@ public abstract partial class StoreView
     /// <summary>The cluster's incarnation, which changes with a restore or a forced new cluster.</summary>
     public ulong Incarnation { get; }
 
+    /// <summary>No version of this incarnation is lower, and none of an earlier one is as high.</summary>
+    public ulong IncarnationStart => StartOf(Incarnation);
+
     /// <summary>The cluster time of the entry that produced <see cref="Version"/>.</summary>
     public ClusterTime Time { get; }
 
     /// <summary>The tables, in the order used by changes, entries and snapshots.</summary>
     public static IReadOnlyList<Table> Tables { get; } = [.. Schema.All.Select(static kind => kind.Table)];
+
+    private protected static ulong StartOf(ulong incarnation) => incarnation > 1 ? incarnation << 20 : 0;
 
     public int CountOf(Table table) => _tables[table].Count;
 

@@ -176,14 +176,7 @@ public sealed class WorkingTransaction : StoreView
         if (before is null) return meta.With(row, new(NextVersion, NextVersion, Now, Now));
         ObjectMeta last = meta.Of(before);
         if (before.Equals(meta.Of(row) == last ? row : meta.With(row, last))) return before;
-        return meta.With(WithSpecVersion(row, before), last with { Version = NextVersion, UpdatedAt = Now });
-    }
-
-    /// <summary>Commands and several loops change the spec of a node, and none of them may forget this.</summary>
-    private TRow WithSpecVersion<TRow>(TRow row, TRow before) where TRow : class
-    {
-        if (row is not NodeRecord node || before is not NodeRecord old || Cluster is not { FeatureLevel: >= FeatureLevels.Fourth }) return row;
-        return (TRow)(object)(node with { SpecVersion = node.Spec == old.Spec ? old.SpecVersion : NextVersion });
+        return meta.With(kind.Stamp?.Invoke(this, row, before) ?? row, last with { Version = NextVersion, UpdatedAt = Now });
     }
 }
 

@@ -21,7 +21,9 @@ public static class NodeCommands
     public static Result<NodeRecord> Update(WorkingTransaction transaction, NodeId id, ulong version, NodeSpec spec)
     {
         if (transaction.GetNode(id) is not { } node) return Lookup.NotFound("node", id.ToString());
-        if (!HasSeenSpec(transaction, node, version)) return ServiceCommands.OutOfSequence("node", node.Name, node.Meta.Version, version);
+        ulong writtenAt = transaction.Cluster is { FeatureLevel: >= FeatureLevels.Fourth } ? node.SpecVersion : node.Meta.Version;
+        if (!SpecVersions.HasSeen(transaction, node.Meta, writtenAt, version))
+            return ServiceCommands.OutOfSequence("node", node.Name, node.Meta.Version, version);
         if (spec.Name.Length == 0) spec = spec with { Name = node.Spec.Name };
         if (spec.Role == NodeRole.Worker && node.Spec.Role == NodeRole.Manager
             && !transaction.Nodes.Any(other => other.Id != id && other is { Spec.Role: NodeRole.Manager, Manager: not null }))
@@ -44,18 +46,6 @@ public static class NodeCommands
         if (spec.Name != node.Spec.Name) NodeNames.Vacate(transaction, spec.Name);
         transaction.Put(node with { Spec = spec });
         return transaction.GetNode(id)!;
-    }
-
-    /// <summary>A node's version also rises with its status, which no client can overwrite.</summary>
-    private static bool HasSeenSpec(StoreView view, NodeRecord node, ulong version)
-    {
-        if (version == node.Meta.Version) return true;
-        if (view.Cluster is not { FeatureLevel: >= FeatureLevels.Fourth }) return false;
-
-        // A restore raises versions by far more than this, and may bring back a spec that the client has not seen.
-        const ulong MaxLag = 100_000;
-        return version >= Math.Max(node.SpecVersion, node.Meta.CreatedVersion) && version < node.Meta.Version
-            && node.Meta.Version - version <= MaxLag;
     }
 
     /// <summary>

@@ -164,7 +164,9 @@ public static class ServiceCommands
                 .With(ErrorReasons.BeingRemoved);
         if (service.Spec.Container.OneOff is not null) return ServiceChecks.OneOffIsFixed(service.Spec);
         if (StackLocks.Refuse(view, service.Spec) is { } held) return held;
-        return service.Meta.Version == version ? service : OutOfSequence("service", service.Spec.Name, service.Meta.Version, version);
+        return SpecVersions.HasSeen(view, service.Meta, Math.Max(service.SpecVersion, service.RepeatedAt), version)
+            ? service
+            : OutOfSequence("service", service.Spec.Name, service.Meta.Version, version);
     }
 
     /// <summary>

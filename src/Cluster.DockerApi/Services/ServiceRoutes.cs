@@ -97,18 +97,14 @@ internal sealed class ServiceRoutes(NodeConnection node, RegistryLogins logins)
                 update.RemoveReadiness = service.Spec.Container.Readiness is not null && spec.Container.Readiness is null;
                 update.RemoveMemberSettings = true;
                 update.KnowsPortRestrictions = true;
-                await ServiceVersions.ChangeAsync(node, service, version, async present =>
-                {
-                    UpdateServiceResponse updated = await node.ChangeAsync(
-                        id => node.Control.UpdateServiceAsync(new(update) { RequestId = id, Version = present }, node.Soon(call.Ct)), call.Ct);
-                    remarks = [.. updated.Warnings, .. updated.Notes];
-                }, call.Ct);
+                UpdateServiceResponse updated = await node.ChangeAsync(
+                    id => node.Control.UpdateServiceAsync(new(update) { RequestId = id, Version = version }, node.Soon(call.Ct)), call.Ct);
+                remarks = [.. updated.Warnings, .. updated.Notes];
                 break;
             case "previous":
                 RollbackServiceRequest rollback = new() { ServiceId = service.Id };
-                await ServiceVersions.ChangeAsync(node, service, version, present => node.ChangeAsync(
-                    id => node.Control.RollbackServiceAsync(new(rollback) { RequestId = id, Version = present }, node.Soon(call.Ct)), call.Ct),
-                    call.Ct);
+                await node.ChangeAsync(
+                    id => node.Control.RollbackServiceAsync(new(rollback) { RequestId = id, Version = version }, node.Soon(call.Ct)), call.Ct);
                 break;
             default:
                 throw ApiException.Invalid($"unknown rollback '{call.Query("rollback")}': write previous, or leave it out");

@@ -19,8 +19,15 @@ internal static class NodeRows
     public static readonly RowKind<NodeId, NodeRecord> Kind = new(Table.Nodes, static row => row.Id)
     {
         Meta = new(static row => row.Meta, static (row, meta) => row with { Meta = meta }),
+        Stamp = WithSpecVersion,
         Indexes = [ByPublicKey, ByName, Managers],
     };
 
     public static NameKey KeyOf(string name) => new(name.ToUpperInvariant());
+
+    /// <summary>Commands and several loops change the spec of a node, and none of them may forget this.</summary>
+    private static NodeRecord WithSpecVersion(WorkingTransaction transaction, NodeRecord node, NodeRecord before) =>
+        transaction.Cluster is { FeatureLevel: >= FeatureLevels.Fourth }
+            ? node with { SpecVersion = node.Spec == before.Spec ? before.SpecVersion : transaction.NextVersion }
+            : node;
 }

@@ -44,6 +44,9 @@ internal sealed class RowKind<TKey, TRow>(Table table, Func<TRow, TKey> keyOf) :
     /// </summary>
     public MetaField<TRow>? Meta { get; init; }
 
+    /// <summary>Sets further versions on a changed record with metadata. Gets the new record, then the former one.</summary>
+    public Func<WorkingTransaction, TRow, TRow, TRow>? Stamp { get; init; }
+
     /// <summary>
     /// Returns the owner, for kinds whose records are allocations. An allocation must be released (deleted) before
     /// another owner gets it.

@@ -89,6 +89,30 @@ public sealed class ServiceCommandsTests
     }
 
     [Fact]
+    public void Only_a_change_of_the_spec_outdates_a_version()
+    {
+        ServiceRecord seen = _scene.UpdateImage(Create(), "lab/web:2");
+        _scene.Change(t => t.Put(seen with { Update = seen.Update! with { Message = "goes on" } }));
+
+        _scene.Do(t => ServiceCommands.Update(t, seen.Id, seen.Meta.Version, Spec with { Replicas = 7 }));
+
+        Refuses(ErrorKind.OutOfSequence, t => ServiceCommands.Update(t, seen.Id, seen.Meta.Version, Spec));
+        Assert.Equal(7, _scene.State.GetService(seen.Id)!.Spec.Replicas);
+    }
+
+    [Fact]
+    public void Refuses_a_version_that_a_restore_has_lost()
+    {
+        ServiceRecord saved = _scene.UpdateImage(Create(), "lab/web:2");
+        Cluster.Store.WorkingTransaction restored = new(_scene.State.BeginIncarnation(2), _scene.State.Time);
+        restored.Put(saved with { Update = saved.Update! with { Message = "goes on" } });
+
+        Result<ServiceRecord> updated = ServiceCommands.Update(restored, saved.Id, saved.Meta.Version + 1, Spec);
+
+        Assert.Equal(ErrorKind.OutOfSequence, updated.Error?.Kind);
+    }
+
+    [Fact]
     public void Refuses_another_name_and_another_mode()
     {
         ServiceId web = Create();

@@ -152,16 +152,12 @@ public sealed class ServiceViewTests : IAsyncLifetime
         Assert.Equal(image, (string?)previous["TaskTemplate"]!["ContainerSpec"]!["Image"]);
     }
 
-    [Theory]
-    [InlineData(5, 7UL)]
-    [InlineData(4, 4UL)]
-    [InlineData(8, 8UL)]
-    public async Task An_update_is_in_sequence_if_only_the_status_has_changed(int seen, ulong version)
+    [Fact]
+    public async Task The_managers_get_the_version_that_the_client_has_read()
     {
         Control.Services.Add(Records.Web());
-        Control.Services[0].SpecVersion = 5;
-        await _docker.PostAsync($"/services/web/update?version={seen}", Web);
-        Assert.Equal(version, LastUpdate.Version);
+        await _docker.PostAsync("/services/web/update?version=5", Web);
+        Assert.Equal(5UL, LastUpdate.Version);
     }
 
     [Theory]

@@ -24,14 +24,18 @@ internal sealed class ImageBuilder(
     {
         ImageReference[] names = [.. request.Names.Select(ImageStore.NewName)];
         IReadOnlyList<BuildPlatform> platforms = BuildPlatform.ParseList(request.Platform, workshop.Own).OrReject();
-        if (platforms.Count > 1 && request.ExportsFiles)
+        IReadOnlyList<BuildPlatform> required = platforms.Count > 0 ? platforms : [workshop.Own];
+        BuildPlatform[] optional =
+            [.. BuildPlatform.ParseList(string.Join(',', request.OptionalPlatforms), workshop.Own).OrReject().Except(required)];
+        bool isIndex = required.Count + optional.Length > 1;
+        if (isIndex && request.ExportsFiles)
             throw new RuntimeException("files are exported for one platform at a time: run a build for each", IsTemporary: false);
         using BuildContexts contexts = new(request, client, directory);
         Dockerfile dockerfile = await contexts.ReadDockerfileAsync(ct);
         await Task.Run(() => caches.Prune(timeProvider.GetUtcNow() - StepCache.Duration), ct);
         BuildScope scope = new(request, contexts, lease, runner, client);
-        DescriptorDocument target = platforms.Count > 1
-            ? await BuildIndexAsync(scope, dockerfile, platforms, ct)
+        DescriptorDocument target = isIndex
+            ? await BuildIndexAsync(scope, dockerfile, required, optional, ct)
             : await BuildManifestAsync(scope, dockerfile, platforms.SingleOrDefault(), ct);
         if (!request.IsCacheOnly) return await NameAsync(target, names, ct);
         await cache.KeepResultAsync(target, ct);
@@ -89,19 +93,35 @@ internal sealed class ImageBuilder(
         return manifest;
     }
 
-    /// <summary>All platforms are planned before the first step of any, so that a missing emulator is reported at once.</summary>
+    /// <summary>The required platforms are planned before the first step of any, so that a missing emulator is reported at once.</summary>
     private async Task<DescriptorDocument> BuildIndexAsync(
-        BuildScope scope, Dockerfile dockerfile, IReadOnlyList<BuildPlatform> platforms, CancellationToken ct)
+        BuildScope scope, Dockerfile dockerfile, IReadOnlyList<BuildPlatform> required, IReadOnlyList<BuildPlatform> optional, CancellationToken ct)
     {
-        ImageBuild[] builds = [.. platforms.Select(platform => Plan(scope, dockerfile, platform))];
-        List<(BuildPlatform, StagedImage)> results = [];
-        foreach ((BuildPlatform platform, ImageBuild build) in platforms.Zip(builds))
+        ImageBuild[] builds = [.. required.Select(platform => Plan(scope, dockerfile, platform))];
+        List<(BuildPlatform Platform, StagedImage Image)> results = [];
+        foreach ((BuildPlatform platform, ImageBuild build) in required.Zip(builds)) await AddAsync(platform, build);
+        foreach (BuildPlatform platform in optional)
         {
-            await scope.Client.PrintAsync(Encoding.UTF8.GetBytes($"Platform {platform}\n"), ct);
+            try
+            {
+                await AddAsync(platform, Plan(scope, dockerfile, platform));
+            }
+            catch (Exception e) when (e is StepFailedException or RuntimeException or ImageFormatException)
+            {
+                await SayAsync($"[Warning] the image is built without {platform}, which no node needs: {e.Message}");
+            }
+        }
+
+        // The digest must not depend on which platforms were required.
+        return await workshop.StoreAsync(results.OrderBy(static result => result.Platform.ToString(), StringComparer.Ordinal), scope.Lease, ct);
+
+        async Task AddAsync(BuildPlatform platform, ImageBuild build)
+        {
+            await SayAsync($"Platform {platform}");
             results.Add((platform, await build.DoAsync(ct)));
         }
 
-        return await workshop.StoreAsync(results, scope.Lease, ct);
+        Task SayAsync(string line) => scope.Client.PrintAsync(Encoding.UTF8.GetBytes(line + "\n"), ct);
     }
 
     private ImageBuild Plan(BuildScope scope, Dockerfile dockerfile, BuildPlatform? platform)

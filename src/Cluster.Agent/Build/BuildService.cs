@@ -93,6 +93,7 @@ internal sealed class BuildService(
         AllowsHostNetwork = start.AllowHostNetwork,
         Hosts = start.Hosts.ToValueList(),
         Platform = start.Platform,
+        OptionalPlatforms = start.OptionalPlatforms.ToValueList(),
         IsInteractive = start.Interactive,
         DockerfileDirectory = start.Interactive ? start.DockerfileDirectory : "",
         NewStages = start.NoCacheStages.ToValueList(),

@@ -146,6 +146,9 @@ public sealed record BuildRequest
     /// <summary>The platforms to build for, with commas between them; empty: the node's.</summary>
     public string Platform { get; init; } = "";
 
+    /// <summary>Further platforms. One that cannot be built is left out, with a warning.</summary>
+    public ValueList<string> OptionalPlatforms { get; init; } = [];
+
     /// <summary>The client speaks BuildKit's protocol, and expects BuildKit's checks and warnings.</summary>
     public bool IsInteractive { get; init; }
 

@@ -103,37 +103,33 @@ internal sealed class StackBuilder(CliContext context, DaemonConnection daemon, 
                 $"service {build.Service}: no such directory {missing.Source} (build.additional_contexts)");
     }
 
-    /// <summary>Published files list platforms for all their users. One that no node has does not fail the deployment.</summary>
     /// <returns>The digest of the image.</returns>
     public async Task<string> BuildAsync(ComposeBuild build, CancellationToken ct)
     {
-        BuildImageResponse end = await RunAsync(build, ct);
-        if (end.Error.Length > 0 && await FindNeededAsync(build.Platforms, ct) is { IsEmpty: false } needed && needed != build.Platforms)
-        {
-            await context.Error.WriteLineAsync(
-                $"warning: image {build.Image} is built without {string.Join(", ", build.Platforms.Except(needed))}, which no node has, "
-                    + $"because the build for all platforms failed: {end.Error}");
-            end = await RunAsync(build with { Platforms = needed }, ct);
-        }
-
+        BuildImageResponse end = await RunAsync(build, await FindRequiredPlatformsAsync(build, ct), ct);
         if (end.Error.Length > 0) throw new CliException($"the image of service {build.Service} was not built, so nothing was deployed: {end.Error}");
         _manager ??= daemon.Manager;
         return _manager == daemon.Manager ? end.Digest : throw new CliException(
             $"manager {_manager} was lost with the images that it had built, so nothing was deployed: run the command again");
     }
 
-    /// <summary>Returns those of the platforms whose architecture a node has.</summary>
-    private async Task<ValueList<string>> FindNeededAsync(ValueList<string> platforms, CancellationToken ct)
+    /// <summary>Published files list platforms for all their users, so only those that this cluster uses are required.</summary>
+    /// <returns>None for the platform of the manager that builds.</returns>
+    private async Task<string[]> FindRequiredPlatformsAsync(ComposeBuild build, CancellationToken ct)
     {
-        if (platforms.Count < 2) return platforms;
+        if (build.ListedPlatforms.IsEmpty) return [.. build.Platforms];
         BuildPlatform[] nodes = [.. (await daemon.ListNodesAsync(ct)).Select(static node => BuildPlatform.Of(node.Description?.Architecture ?? ""))];
-        return [.. platforms.Where(text => nodes.Any(node => IsOf(text, node)))];
+        string[] required = [.. build.Platforms.Union(build.ListedPlatforms.Where(text => nodes.Any(node => IsOf(text, node))))];
+        if (required.Length == 0)
+            await context.Error.WriteLineAsync(
+                $"warning: no node has one of the build.platforms of service {build.Service}, so its image is also built for the manager's");
+        return required;
 
         static bool IsOf(string text, BuildPlatform node) =>
             BuildPlatform.Parse(text, node) is { IsOk: true, Value: var platform } && platform.Architecture == node.Architecture;
     }
 
-    private async Task<BuildImageResponse> RunAsync(ComposeBuild build, CancellationToken ct)
+    private async Task<BuildImageResponse> RunAsync(ComposeBuild build, string[] platforms, CancellationToken ct)
     {
         (string dockerfile, BuildContext files) = ContextOf(build);
         BuildStart start = new()
@@ -143,7 +139,8 @@ internal sealed class StackBuilder(CliContext context, DaemonConnection daemon, 
             Arguments = { build.Arguments.Items },
             Labels = { build.Labels.Items },
             Target = build.Target,
-            Platform = string.Join(',', build.Platforms),
+            Platform = string.Join(',', platforms),
+            OptionalPlatforms = { build.ListedPlatforms.Except(platforms) },
             NoCache = build.NoCache,
             Pull = build.Pull,
             Network = build.Network.ToProto(),

@@ -257,7 +257,8 @@ internal sealed class StackDeployCommand : CliCommand
         Dictionary<string, PinnedImage> pins = asked.ToDictionary(static pair => pair.Key, pair => found[pair.Value]);
         spec = spec with { Services = [.. spec.Services.Select(service => service.WithImages(pins))] };
         var unasked = spec.Services.Where(service =>
-            file.Builds.Any(build => build.Service == service.Name && build.Platforms.IsEmpty && built.ContainsKey(build.Image)));
+            file.Builds.Any(build => build.Service == service.Name && build is { Platforms: [], ListedPlatforms: [] }
+                && built.ContainsKey(build.Image)));
         foreach (string line in await Explanations.PlatformText.DescribeBuiltAsync(daemon, unasked, areBuilt: true, ct))
             await context.Error.WriteLineAsync($"warning: {line}");
         return spec;

@@ -81,7 +81,7 @@ internal sealed class BuildSection(SourceFiles files, SecretSection secrets, Sta
             services.ToDictionary(static service => service.Name, StringComparer.Ordinal);
         List<ComposeBuild> ordered = [];
         foreach (ServiceSpec service in services) Add(service.Name);
-        return [.. ordered.Select(build => build with { Platforms = PlatformsOfImage(build.Image) })];
+        return [.. ordered.Select(WithSharedPlatforms)];
 
         void Add(string name)
         {
@@ -118,7 +118,8 @@ internal sealed class BuildSection(SourceFiles files, SecretSection secrets, Sta
             Labels = map["labels"].Pairs(),
             Tags = map["tags"].Texts(),
             Target = map["target"].Text() ?? "",
-            Platforms = Platforms(map["platforms"], platform),
+            Platforms = platform is null or OwnPlatform ? [] : [platform],
+            ListedPlatforms = [.. ListedPlatforms(map["platforms"])],
             NoCache = map["no_cache"].Flag() ?? false,
             Pull = map["pull"].Flag() ?? false,
             Network = map["network"].Choice(
@@ -132,35 +133,31 @@ internal sealed class BuildSection(SourceFiles files, SecretSection secrets, Sta
         return result;
     }
 
-    /// <param name="ofService">The platform of the nodes that the service runs on, if it names one.</param>
-    private static ValueList<string> Platforms(Field field, string? ofService)
+    /// <summary>The list may also be meant for other programs, which build for Windows.</summary>
+    private static IEnumerable<string> ListedPlatforms(Field field)
     {
         BuildPlatform unknown = new(""); // stands for the manager's
-        List<BuildPlatform> listed = [];
-        List<string> texts = [];
         foreach (Field item in field.Items())
         {
             if (item.Text() is not { } text) continue;
-            texts.Add(text);
-            Result<BuildPlatform> platform = BuildPlatform.Parse(text, unknown);
-            if (platform.Error is { } error) item.Error(error.Message);
-            else listed.Add(platform.Value);
+            if (BuildPlatform.Parse(text, unknown).Error is { } error) item.Warn($"ignored: {error.Message}");
+            else yield return text;
         }
-
-        if (ofService is null or OwnPlatform) return [.. texts];
-        if (texts.Count == 0) return [ofService];
-        if (BuildPlatform.Parse(ofService, unknown) is { IsOk: true, Value: var needed } && !listed.Exists(needed.Runs))
-            field.Error($"the service's platform is {ofService}: add it to this list");
-        return [.. texts];
     }
 
     /// <summary>Services that name the same image share one build, which must suit them all.</summary>
-    private ValueList<string> PlatformsOfImage(string image)
+    private ComposeBuild WithSharedPlatforms(ComposeBuild build)
     {
-        ValueList<string>[] all = [.. _builds.Values.Where(build => build.Image == image).Select(static build => build.Platforms)];
-        if (all.All(static platforms => platforms.IsEmpty)) return [];
-        return all.SelectMany(static platforms => platforms.IsEmpty ? [OwnPlatform] : platforms)
-            .Distinct().Order(StringComparer.Ordinal).ToValueList();
+        ComposeBuild[] all = [.. _builds.Values.Where(other => other.Image == build.Image)];
+        if (all.All(NamesNone)) return build;
+        return build with
+        {
+            Platforms = Sorted(all.SelectMany(static one => NamesNone(one) ? [OwnPlatform] : one.Platforms)),
+            ListedPlatforms = Sorted(all.SelectMany(static one => one.ListedPlatforms)),
+        };
+
+        static bool NamesNone(ComposeBuild one) => one is { Platforms: [], ListedPlatforms: [] };
+        static ValueList<string> Sorted(IEnumerable<string> names) => names.Distinct().Order(StringComparer.Ordinal).ToValueList();
     }
 
     private ComposeBuildSecret? SecretOf(Field item)

@@ -37,8 +37,11 @@ public sealed record ComposeBuild
     /// <summary>The build stage; empty: the last.</summary>
     public string Target { get; init; } = "";
 
-    /// <summary>From <c>platforms</c>, or else the service's <c>platform</c>. None: that of the node that builds.</summary>
+    /// <summary>The <c>platform</c> of each service that uses the image.</summary>
     public ValueList<string> Platforms { get; init; } = [];
+
+    /// <summary>From <c>build.platforms</c>. If both lists are empty, the image is for the node that builds.</summary>
+    public ValueList<string> ListedPlatforms { get; init; } = [];
 
     public bool NoCache { get; init; }
 

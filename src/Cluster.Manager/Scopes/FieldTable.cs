@@ -230,7 +230,7 @@ internal static class FieldTable
             ["BuildStart"] = new(
                 "dockerfile names arguments labels target no_cache cache_from pull network shm_bytes color_errors "
                     + "denies_loopback logins secrets platform interactive dockerfile_directory no_cache_stages "
-                    + "contexts hosts export_files transfers_files",
+                    + "contexts hosts export_files transfers_files optional_platforms",
                 host: "network_name allow_host_network",
                 denied: "cache_only"
             ),

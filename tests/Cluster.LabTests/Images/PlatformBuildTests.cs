@@ -122,7 +122,9 @@ public sealed class PlatformBuildTests(SmallLabFixture fixture, ITestOutputHelpe
             StringComparer.Ordinal
         );
 
-        await DeployAsync("linux/386, linux/arm64/v8, linux/amd64", ct);
+        // The base image lacks s390x, which no node has.
+        warned = (await DeployAsync("linux/386, linux/s390x, linux/arm64/v8, linux/amd64", ct)).Errors;
+        Assert.Contains("the image is built without linux/s390x", warned, StringComparison.Ordinal);
         Assert.Equal(tasks, await RunningTasksAsync(ct));
         return await DigestAsync(ct);
     }

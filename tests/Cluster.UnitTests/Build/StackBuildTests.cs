@@ -135,8 +135,6 @@ public sealed class StackBuildTests : IAsyncLifetime
     [InlineData("build: {context: web, additional_contexts: [a=service:web]}", "does not need this one first")]
     [InlineData("image: a, pull_policy: build, build: {context: web, additional_contexts: [a=service:b]}", "'b' must")]
     [InlineData("build: {context: web, additional_contexts: {a: 'https://example.org'}}", "must be a directory")]
-    [InlineData("build: {context: web, platforms: [windows/amd64]}", "build.platforms[0]: 'windows/amd64' is not a platform")]
-    [InlineData("build: {context: web, platforms: [linux/amd64]}, platform: linux/arm64", "linux/arm64: add it to this list")]
     [InlineData("build: nowhere", "no such directory")]
     [InlineData("build: .", "Dockerfile (build.dockerfile)")]
     [InlineData("build: 'https://example.org/a.git'", "clone it")]
@@ -153,7 +151,7 @@ public sealed class StackBuildTests : IAsyncLifetime
     [InlineData("build: web", "")]
     [InlineData("build: web, platform: linux", "")]
     [InlineData("build: web, platform: linux/arm64", "linux/arm64")]
-    [InlineData("build: {context: web, platforms: [linux/amd64, linux/arm64/v8]}, platform: linux/arm64", "linux/amd64,linux/arm64/v8")]
+    [InlineData("build: {context: web, platforms: [linux/s390x]}, platform: linux/arm64", "linux/arm64")]
     [InlineData("image: a, build: web}, other: {image: a, build: web, platform: linux/arm64", "linux,linux/arm64")]
     public async Task Builds_for_the_platforms_of_the_file(string keys, string expected)
     {
@@ -162,19 +160,22 @@ public sealed class StackBuildTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("amd64", 0, "warning: image app-web is built without linux/arm64, which no node has")]
-    [InlineData("arm64", 1, "nothing was deployed: RUN for linux/arm64 needs an emulator")]
-    public async Task Leaves_out_a_failing_platform_only_if_no_node_has_it(string architecture, int exitCode, string expected)
+    [InlineData("linux/amd64, linux/arm64", "amd64", "linux/amd64", "linux/arm64", "")]
+    [InlineData("linux/amd64, linux/arm64", "arm64", "linux/amd64,linux/arm64", "", "")]
+    [InlineData("linux/arm64", "amd64", "", "linux/arm64", "is also built for the manager's")]
+    [InlineData("linux/amd64, windows/amd64", "amd64", "linux/amd64", "", "ignored: 'windows/amd64' is not a platform")]
+    public async Task Requires_only_the_listed_platforms_that_a_node_has(
+        string listed, string architecture, string required, string optional, string warning)
     {
         Cluster.Api.V1.Node manager = Records.Node(Records.M1, "m1", NodeRole.Manager, leader: true), worker = Records.Node(Records.W1, "w1");
         (manager.Description.Architecture, worker.Description.Architecture) = ("amd64", architecture);
         _daemon.Control.Nodes.AddRange([manager, worker]);
-        _daemon.Builds.FailingPlatform = "linux/arm64";
 
-        CliResult result = await DeployAsync("build: {context: web, platforms: [linux/amd64, linux/arm64]}", "--build");
+        CliResult result = await DeployAsync($"build: {{context: web, platforms: [{listed}]}}", "--build");
 
-        Assert.Contains(expected, result.Error, StringComparison.Ordinal);
-        Assert.Equal((exitCode, exitCode == 0), (result.ExitCode, Deployed.Any()));
+        Assert.Equal((required, optional), (_daemon.Builds.Start!.Platform, string.Join(',', _daemon.Builds.Start.OptionalPlatforms)));
+        Assert.Contains(warning, result.Error, StringComparison.Ordinal);
+        Assert.Single(Deployed);
     }
 
     [Theory]

@@ -28,9 +28,6 @@ internal sealed class FakeBuilds : Builds.BuildsBase
     /// <summary>Of the command; 0: it succeeds.</summary>
     public int ExitCode { get; set; }
 
-    /// <summary>A build that includes this platform fails.</summary>
-    public string? FailingPlatform { get; set; }
-
     /// <summary>A caller is asked these if it is interactive, or has further directories.</summary>
     public List<BuildQuestion> Questions { get; } = [];
 
@@ -52,8 +49,6 @@ internal sealed class FakeBuilds : Builds.BuildsBase
         }
 
         Archive = data.ToArray();
-        if (FailingPlatform is { } failing && Start!.Platform.Split(',').Contains(failing))
-            throw new RpcException(new Status(StatusCode.InvalidArgument, $"RUN for {failing} needs an emulator"));
         await responseStream.WriteAsync(new BuildImageResponse { Output = ByteString.CopyFromUtf8("Step 1/1 : FROM lab/web:1\n") });
         await responseStream.WriteAsync(
             ExitCode == 0 ? new BuildImageResponse { Digest = Digest } : new BuildImageResponse { Error = "it failed", ExitCode = ExitCode });

@@ -47,7 +47,7 @@ internal static class RequestTarget
         stripped = null;
         foreach (string prefix in route.Strip)
         {
-            if (!RouteMap.StartsWith(PathOf(target), prefix, route.Match == PathMatch.Segments)) continue;
+            if (!RouteOrder.StartsWith(PathOf(target), prefix, route.Match == PathMatch.Segments)) continue;
             (stripped, target) = (prefix, target[prefix.Length..]);
             if (target is not ['/', ..]) target = "/" + target;
 

@@ -25,7 +25,7 @@ internal sealed class RouteMap
         {
             if (host is ['*', '.', .. var parent]) byParent[parent] = Ranked(host, RouteSpec.AnyHost);
             else if (hosts[host].Any(static route => route.Tasks.IsDashboard)) byHost[host] = Ranked(host); // no wildcard may get its requests
-            else byHost[host] = Ranked(host, $"*.{ParentOf(host)}", RouteSpec.AnyHost);
+            else byHost[host] = Ranked(host, $"*.{RouteOrder.ParentOf(host)}", RouteSpec.AnyHost);
         }
 
         (_byHost, _byParent) =
@@ -34,13 +34,8 @@ internal sealed class RouteMap
         _hasPrivate = routes.Any(static route => route.Spec.Address is not null);
         HasPassthrough = routes.Any(static route => route.Spec.Tls == RouteTls.Passthrough);
 
-        LiveRoute[] Ranked(params string[] names) => [.. names.Distinct().SelectMany(name => hosts[name])
-            .OrderByDescending(static route => RankOf(route.Spec)).ThenByDescending(static route => route.Spec.IsClosed)
-            .ThenByDescending(static route => route.Spec.Priority > 0 && route.Spec.Protects())
-            .ThenBy(route => Array.IndexOf(names, route.Spec.Host))
-            .ThenByDescending(static route => route.Spec.Path.Length)
-            .ThenByDescending(static route => route.Spec.Match == PathMatch.Exact)
-            .ThenByDescending(static route => route.Spec.Address is not null)];
+        LiveRoute[] Ranked(params string[] names) =>
+            [.. RouteOrder.Sort(names.Distinct().SelectMany(name => hosts[name]), static route => route.Spec)];
     }
 
     public IReadOnlyList<LiveRoute> Routes { get; }
@@ -60,7 +55,7 @@ internal sealed class RouteMap
     public LiveRoute[] Of(ReadOnlySpan<char> host)
     {
         host = host.TrimEnd('.');
-        return _byHost.TryGetValue(host, out LiveRoute[]? routes) || _byParent.TryGetValue(ParentOf(host), out routes)
+        return _byHost.TryGetValue(host, out LiveRoute[]? routes) || _byParent.TryGetValue(RouteOrder.ParentOf(host), out routes)
             ? routes
             : _ofAnyHost;
     }
@@ -80,7 +75,7 @@ internal sealed class RouteMap
         foreach (LiveRoute route in routes)
         {
             RouteSpec spec = route.Spec;
-            if (spec.IsStream || !Matches(spec, path)) continue;
+            if (spec.IsStream || !RouteOrder.Matches(spec, path)) continue;
             if (route.Condition is { } condition)
             {
                 bool isCatchAll = spec.Host == RouteSpec.AnyHost;
@@ -111,10 +106,6 @@ internal sealed class RouteMap
         return secure;
     }
 
-    public static bool StartsWith(ReadOnlySpan<char> path, string prefix, bool isSegment) =>
-        path.StartsWith(prefix, StringComparison.Ordinal)
-            && (!isSegment || path.Length == prefix.Length || prefix is [] or [.., '/'] || path[prefix.Length] == '/');
-
     /// <summary>A wider route must not answer plain requests for a path that another route guards over HTTPS.</summary>
     private static bool IsAsNarrow(RouteSpec plain, RouteSpec secure)
     {
@@ -133,19 +124,4 @@ internal sealed class RouteMap
     private static bool IsWider(RouteSpec route, RouteSpec other) =>
         route.Path.Length < other.Path.Length || (other.Match == PathMatch.Exact && route.Match != PathMatch.Exact)
             || (route.Host != other.Host && route.Host.StartsWith('*') && other.Host != RouteSpec.AnyHost);
-
-    private static bool Matches(RouteSpec route, ReadOnlySpan<char> path) => route.Match == PathMatch.Exact
-        ? path.SequenceEqual(route.Path)
-        : StartsWith(path, route.Path, route.Match == PathMatch.Segments);
-
-    private static ReadOnlySpan<char> ParentOf(ReadOnlySpan<char> host) =>
-        host.IndexOf('.') is > 0 and var dot ? host[(dot + 1)..] : "";
-
-    /// <summary>
-    /// Traefik ranks routers by the length of their rules. Any other route of one host ranks as its rule would, and
-    /// those of wildcards come last.
-    /// </summary>
-    private static int RankOf(RouteSpec route) => route.Priority > 0 ? route.Priority
-        : route.Host.StartsWith('*') ? 0
-        : $"Host(`{route.Host}`)".Length + (route.Path.Length == 0 ? 0 : $" && PathPrefix(`{route.Path}`)".Length);
 }

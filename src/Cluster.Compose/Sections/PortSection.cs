@@ -36,10 +36,19 @@ internal static class PortSection
             ? ClusterError.Invalid(
                 $"'{text}' is not a port: write [published:]target[/tcp|udp|sctp], such as 8080:80, or a map with target and published")
             : ParseShort(text);
-        if (parsed.IsOk) return parsed.Value;
-        item.Error(parsed.Error!.Message);
-        return [];
+        if (parsed.Error is { } error)
+        {
+            item.Error(error.Message);
+            return [];
+        }
+
+        if (PortSyntax.SplitAddress(text) is ("", var ports)) WarnOfEmptyAddress(item, ports.TrimStart(':'), parsed.Value[0]);
+        return parsed.Value;
     }
+
+    /// <summary>As in Compose, an empty address means all. It is often a variable that should have been set.</summary>
+    private static void WarnOfEmptyAddress(Field item, string name, PortSpec port) => item.Warn(
+        $"the address is empty, so port {name} is {(port.IsPublic ? "public" : "open on all addresses")}: write 0.0.0.0 if you want that");
 
     /// <summary>Reads the short form. A published port of 0 asks for a free one.</summary>
     public static Result<ValueList<PortSpec>> ParseShort(string text)
@@ -54,15 +63,22 @@ internal static class PortSection
     /// <summary>Docker takes only an address in <c>host_ip</c>, so a file for both can name another place in our key.</summary>
     private static PortSpec Restrict(PortSpec port, Field item, FieldMap map)
     {
-        string? hostIp = map["host_ip"].Text() is { Length: > 0 } given ? given : null;
+        Field host = map["host_ip"];
+        string? hostIp = host.Text() is { Length: > 0 } given ? given : null;
         Field allow = map["x-cluster-allow"];
         ValueList<string> clients = [.. allow.OneOrMore().Select(static client => client.Text() ?? "")];
         if (allow.Value is not null && clients.IsEmpty) allow.Error("it is empty: name the clients' addresses or subnets, or leave it out");
         Field address = map["x-cluster-address"];
         Result<PortSpec> restricted = PortSyntax.Restrict(port, address.Value is null ? hostIp : address.Text() ?? "", clients);
-        if (restricted.IsOk) return restricted.Value;
-        item.Error(restricted.Error!.Message);
-        return port;
+        if (restricted.Error is { } error)
+        {
+            item.Error(error.Message);
+            return port;
+        }
+
+        if (host.Value is not null && hostIp is null && address.Value is null)
+            WarnOfEmptyAddress(host, port.PublishedPort > 0 ? $"{port.PublishedPort}:{port.TargetPort}" : $"{port.TargetPort}", restricted.Value);
+        return restricted.Value;
     }
 
     private static ValueList<PortSpec> ReadLong(Field item)

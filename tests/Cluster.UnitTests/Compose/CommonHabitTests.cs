@@ -81,6 +81,21 @@ public sealed class CommonHabitTests
         Assert.Equal(expected, PortSyntax.Format(Assert.Single(_directory.Stack(printed).Services[0].Ports)));
     }
 
+    [Theory]
+    [InlineData("'${NO:-}:5300:80'", "the address is empty, so port 5300:80 is public")]
+    [InlineData("'${NO:-}::80'", "the address is empty, so port 80 is public")]
+    [InlineData("{target: 80, published: 5300, host_ip: '${NO:-}'}", "the address is empty, so port 5300:80 is public")]
+    [InlineData("{target: 80, host_ip: '', x-cluster-allow: 10.0.0.2}", "the address is empty, so port 80 is open on all addresses")]
+    [InlineData("{target: 80, host_ip: '', x-cluster-address: eth1}", null)]
+    [InlineData("'${NO:-0.0.0.0}:5300:80'", null)]
+    [InlineData("'${NO:-}:80'", null)]
+    public void Warns_of_a_port_whose_address_is_empty(string written, string? expected)
+    {
+        ComposeResult result = _directory.Read(ComposeDirectory.Around($"ports: [{written}]"));
+        Assert.Single(result.Stack!.Services[0].Ports);
+        Assert.Equal(expected, result.Warnings.SingleOrDefault()?.Message.Split(": ")[0]);
+    }
+
     [Fact]
     public void Keeps_the_address_of_a_port_in_the_printed_document()
     {

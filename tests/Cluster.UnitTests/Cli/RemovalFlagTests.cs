@@ -103,6 +103,23 @@ public sealed class RemovalFlagTests : IAsyncLifetime
         Assert.Contains("the service has no such published port", absent.Error, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("9090:90", "eth7:9090:90", false)]
+    [InlineData("published=9090,target=90,allow=10.0.0.2", "10.0.0.2:9090:90", false)]
+    [InlineData("eth1:9090:90", "127.0.0.1:9090:90", false)]
+    [InlineData("eth1:9090:90", "eth1:9090:90", true)]
+    [InlineData("eth1:9090:90", "9090:90", true)]
+    [InlineData("9090:90", "127.0.0.1:9090:90", true)]
+    public async Task An_address_removes_only_the_port_on_it(string added, string named, bool isRemoved)
+    {
+        await UpdateAsync("--publish-add", added);
+
+        CliResult result = await _daemon.RunAsync("service", "update", "-d", "--publish-rm", named, "web");
+
+        Assert.Equal(isRemoved, Spec.Ports.All(static port => port.TargetPort != 90));
+        Assert.Equal(!isRemoved, result.Error.Contains("no such published port", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task Removes_a_constraint_that_was_written_with_spaces()
     {

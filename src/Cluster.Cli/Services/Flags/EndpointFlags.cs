@@ -66,8 +66,12 @@ internal sealed class EndpointFlags : SpecFlags
         if (name == target || name == target + protocol || name == published || name == published + protocol) return true;
         return PortSyntax.Parse(name).OrFail().Any(given => given.TargetPort == port.TargetPort && given.Protocol == port.Protocol
             && (given.PublishedPort == 0 || given.PublishedPort == port.PublishedPort)
-            && (given.AddressText is null || port.AddressText is null || given.AddressText == port.AddressText));
+            && HasAddressOf(port, given));
     }
+
+    /// <summary>Released versions remove a public port that is named with 127.0.0.1, too.</summary>
+    private static bool HasAddressOf(PortSpec port, PortSpec given) =>
+        given.AddressText is null || given.AddressText == port.AddressText || (given.IsLoopbackOnly && port.IsPublic);
 
     private static NetworkMode? ModeOf(string name) => name switch
     {

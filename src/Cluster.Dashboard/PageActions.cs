@@ -23,8 +23,8 @@ internal static class PageActions
         "pause" => Steer(UpdateAction.Pause),
         "advance" => Steer(UpdateAction.Continue),
         "abort" => Steer(UpdateAction.Abort),
-        "rollback" => static (daemon, given, ct) => Silently(
-            ServiceChange.RollBackAsync(daemon, Get(given, "service"), Revision(given), ct)),
+        "rollback" => static (daemon, given, ct) => WithOpeningsAsync(
+            warnings => ServiceChange.RollBackAsync(daemon, Get(given, "service"), Revision(given), ct, warnings)),
         "add-receiver" => AlertsPage.AddAsync,
         "test-receiver" => AlertsPage.TestAsync,
         "resume-receiver" => AlertsPage.ResumeAsync,
@@ -36,8 +36,8 @@ internal static class PageActions
         "login-link" => Login.LoginLinkAction.CreateAsync,
         "check" => StackEditor.CheckAsync,
         "deploy" => StackEditor.DeployAsync,
-        "rollback-stack" => static (daemon, given, ct) => Silently(
-            RollBackStackAsync(daemon, Get(given, "stack"), Revision(given), ct)),
+        "rollback-stack" => static (daemon, given, ct) => WithOpeningsAsync(
+            async warnings => warnings.AddRange((await RollBackStackAsync(daemon, Get(given, "stack"), Revision(given), ct)).Warnings)),
         "follow-git" => GitActions.FollowAsync,
         "sync-git" => GitActions.Steer(GitAction.Sync),
         "pause-git" => GitActions.Steer(GitAction.Pause),
@@ -66,8 +66,16 @@ internal static class PageActions
         return new JsonObject();
     }
 
+    /// <summary>Like <see cref="Silently"/>, unless the change warns of ports and routes that it reopens.</summary>
+    private static async Task<JsonNode> WithOpeningsAsync(Func<List<string>, Task> change)
+    {
+        List<string> warnings = [];
+        await change(warnings);
+        return warnings.Count == 0 ? new JsonObject() : new JsonObject { ["openings"] = JsonText.Of(warnings) };
+    }
+
     private static PageAction Steer(UpdateAction action) =>
-        (daemon, given, ct) => Silently(ServiceChange.SteerAsync(daemon, Get(given, "service"), action, ct));
+        (daemon, given, ct) => WithOpeningsAsync(warnings => ServiceChange.SteerAsync(daemon, Get(given, "service"), action, ct, warnings));
 
     /// <summary>The same spec resumes an update that a failure has paused. A second click skips no step.</summary>
     private static async Task ResumeAsync(ClusterConnection daemon, string service, CancellationToken ct)
@@ -84,7 +92,7 @@ internal static class PageActions
         daemon.ChangeAsync(
             id => daemon.Control.RemoveStackAsync(new() { RequestId = id, StackId = stack }, daemon.Soon(ct)), ct);
 
-    private static Task RollBackStackAsync(ClusterConnection daemon, string stack, int revision,
+    private static Task<RollbackStackResponse> RollBackStackAsync(ClusterConnection daemon, string stack, int revision,
         CancellationToken ct) =>
         daemon.ChangeAsync(
             id => daemon.Control.RollbackStackAsync(

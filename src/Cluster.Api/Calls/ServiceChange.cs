@@ -48,15 +48,18 @@ public static class ServiceChange
         },
         ct);
 
-    /// <summary>Pauses, continues or aborts the service's update.</summary>
+    /// <summary>Pauses, continues or aborts the service's update. Reports warnings as <see cref="RollBackAsync"/> does.</summary>
     public static async Task<Service> SteerAsync(
-        ClusterConnection daemon, string name, UpdateAction action, CancellationToken ct)
+        ClusterConnection daemon, string name, UpdateAction action, CancellationToken ct, List<string>? warnings = null)
     {
         string service = (await daemon.GetServiceAsync(name, ct)).Service.Id;
-        return (await daemon.ChangeAsync(
+        SteerUpdateResponse response = await daemon.ChangeAsync(
             id => daemon.Control.SteerUpdateAsync(
                 new SteerUpdateRequest { RequestId = id, ServiceId = service, Action = action }, daemon.Soon(ct)),
-            ct)).Service;
+            ct);
+        warnings?.AddRange(response.Warnings);
+        await daemon.RemarkAsync(response.Warnings, []);
+        return response.Service;
     }
 
     /// <summary>
@@ -66,7 +69,9 @@ public static class ServiceChange
     /// <param name="name">A service's name, id or id prefix.</param>
     /// <param name="revision">The revision to restore; 0 selects the previous one.</param>
     /// <param name="ct">Cancels the operation.</param>
-    public static Task<Service> RollBackAsync(ClusterConnection daemon, string name, int revision, CancellationToken ct)
+    /// <param name="warnings">Receives the managers' warnings, for a caller whose connection prints none.</param>
+    public static Task<Service> RollBackAsync(
+        ClusterConnection daemon, string name, int revision, CancellationToken ct, List<string>? warnings = null)
     {
         ServiceSpec? seen = null;
         return NewestVersion.ChangeAsync(async () =>
@@ -76,8 +81,11 @@ public static class ServiceChange
             if (seen is not null && !seen.Equals(service.Spec)) throw ChangedMeanwhile(name, service.Update).ToRpcException();
             seen = service.Spec;
             RollbackServiceRequest request = new() { ServiceId = service.Id, Version = service.Meta.Version, Revision = revision };
-            return (await daemon.ChangeAsync(
-                id => daemon.Control.RollbackServiceAsync(new RollbackServiceRequest(request) { RequestId = id }, daemon.Soon(ct)), ct)).Service;
+            RollbackServiceResponse response = await daemon.ChangeAsync(
+                id => daemon.Control.RollbackServiceAsync(new RollbackServiceRequest(request) { RequestId = id }, daemon.Soon(ct)), ct);
+            warnings?.AddRange(response.Warnings);
+            await daemon.RemarkAsync(response.Warnings, []);
+            return response.Service;
         });
     }
 

@@ -53,6 +53,7 @@ internal abstract class RouteQueryCommand : CliCommand
                 _ => "tls",
             }) + (route.Address is null ? "" : $" on {route.Address}"),
             ["Port"] = route.Port,
+            ["Allow"] = string.Join("; ", route.AllowLists().Select(static list => string.Join(", ", list))),
             ["Answer"] = route.IsClosed || route.LacksAuthService() ? "closed (403)"
                 : route.Middlewares.Any(static step => step is Model.Routes.Middlewares.Maintenance) ? "maintenance (503)"
                 : route is { Redirect.Length: > 0, RedirectFrom: "" } ? $"redirect to {route.Redirect}"
@@ -91,15 +92,17 @@ internal abstract class RouteQueryCommand : CliCommand
 /// <summary><c>route ls</c>: lists the routes, and warns of everything that keeps one from working.</summary>
 internal sealed class RouteListCommand : RouteQueryCommand
 {
+    private const string Table = "{{.Route}}\t{{.Protocols}}\t{{.Service}}\t{{.Answer}}\t{{.DNS}}\t{{.Certificate}}";
+
     private static readonly ListFormat Format = new(
         [
             new("ID", "ROUTE"), new("Route", "ROUTE"), new("Protocols", "PROTOCOLS"), new("Service", "SERVICE"),
             new("Answer", "ANSWER"),
             new("DNS", "DNS"), new("Certificate", "CERTIFICATE"), new("Source", "SOURCE"), new("Port", "PORT"),
             new("Issuer", "ISSUER"),
-            new("NotAfter", "NOT AFTER"), new("Definition", "DEFINITION"),
+            new("NotAfter", "NOT AFTER"), new("Definition", "DEFINITION"), new("Allow", "ALLOW"),
         ],
-        "{{.Route}}\t{{.Protocols}}\t{{.Service}}\t{{.Answer}}\t{{.DNS}}\t{{.Certificate}}");
+        Table);
 
     private readonly Option<string> _format;
     private readonly Option<bool> _quiet;
@@ -118,8 +121,10 @@ internal sealed class RouteListCommand : RouteQueryCommand
         bool isQuiet = flags.GetValue(_quiet);
         ListRoutesResponse all =
             await daemon.CallAsync(() => daemon.Routes.ListRoutesAsync(new() { AskNodes = !isQuiet }, daemon.Soon(ct)));
+        string? format = flags.GetValue(_format);
+        bool showsAllow = format is null && !isQuiet && all.Routes.Any(static listed => listed.Route.ToModel().AllowLists().Any());
         await Format.WriteAsync(
-            Output, flags.GetValue(_format), isQuiet, await DescribeAsync(flags, all, all.Routes, !isQuiet, ct));
+            Output, showsAllow ? "table " + Table + "\t{{.Allow}}" : format, isQuiet, await DescribeAsync(flags, all, all.Routes, !isQuiet, ct));
         await Output.FlushAsync(ct);
         IEnumerable<string> warnings = all.Routes.Where(static listed => listed.CertificateError.Length > 0)
             .Select(static listed => $"the certificate of {listed.Route.Host}: {listed.CertificateError}").Distinct()

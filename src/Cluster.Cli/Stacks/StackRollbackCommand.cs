@@ -52,6 +52,7 @@ internal sealed class StackRollbackCommand : CliCommand
             ct);
         foreach (StackChange change in changed.Changes) await Output.WriteLineAsync(StackDeployCommand.Describe(change));
         await Output.FlushAsync(ct);
+        await daemon.WarnAsync(changed.Warnings);
         await Git.GitText.NotePauseAsync(Context, changed.Stack);
         if (changed is { Changes.Count: > 0, Stack.Release.RestoredRevision: > 0 } && !flags.GetValue(_quiet))
             await Context.Error.WriteLineAsync($"rolling back to revision {changed.Stack.Release.RestoredRevision}");

@@ -72,6 +72,7 @@ public static class StackCommands
         Savepoint before = transaction.Mark();
         bool hasWorked = stack is not null && transaction.GetRevision(new(stack.Id.Value, restored)) is { } target && StackReleases.HasWorked(target);
         DeclaredObjects declared = StackDeclarations.Of(transaction, stack);
+        ServiceSpec[] replaced = [.. SpecsOf(transaction, spec.Name)];
         StackDeployer deployer = new(transaction, spec, declared, ids) { SkipsMigrations = hasWorked, PrunesAtOnce = hasWorked || withData };
         if (deployer.Deploy(prune) is { } refused)
         {
@@ -105,8 +106,17 @@ public static class StackCommands
         if (stack is not null && isUnchanged && !isRetry) next = stack;
         else if (former is not null) RevisionHistory.Keep(transaction, former, new TransactionWriter(transaction));
         transaction.Put(next with { Leaving = leaving, OperationFailure = "" });
-        return new StackDeployment(transaction.FindStackByName(spec.Name)!, deployer.Changes) { IsNewRelease = !ReferenceEquals(next, stack) };
+        ValueList<string> prunedLater = release.PrunesLeftovers ? release.Leftovers : [];
+        ServiceSpec[] staying = [.. SpecsOf(transaction, spec.Name).Where(service => !prunedLater.Contains(service.Name))];
+        return new StackDeployment(transaction.FindStackByName(spec.Name)!, deployer.Changes)
+        {
+            IsNewRelease = !ReferenceEquals(next, stack),
+            Openings = Exposure.Opening.Find(transaction, replaced, staying),
+        };
     }
+
+    private static IEnumerable<ServiceSpec> SpecsOf(StoreView view, string stack) =>
+        StackMembers.ServicesOf(view, stack).Where(static service => !service.Removing).Select(static service => service.Spec);
 
     private static StackRecord WithTargets(
         WorkingTransaction transaction, StackRecord stack, IReadOnlyList<StackChange> changes, ServiceId[] unfinished)

@@ -278,6 +278,8 @@ public sealed record StackDeployment(StackRecord Stack, IReadOnlyList<StackChang
 
     /// <summary>What the isolation of a clone has left out.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
+
+    public IReadOnlyList<Exposure.Opening> Openings { get; init; } = [];
 }
 
 public readonly record struct StackChange(StackAction Action, StackMember Member, string Name);

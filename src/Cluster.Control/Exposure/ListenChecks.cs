@@ -1,4 +1,6 @@
 using Cluster.Model.Addresses;
+using Cluster.Model.Routes;
+using Cluster.Model.Routes.Middlewares;
 
 namespace Cluster.Control.Exposure;
 
@@ -53,10 +55,27 @@ public static class ListenChecks
         ListenAddress? missing = wanted
             .Except(known)
             .FirstOrDefault(address => !nodes.Any(node => address.IsOn(node.Description)));
-        return missing is null || cluster.Spec.Restore is not null
-            ? null
-            : ClusterError.FailedPrecondition($"service {spec.Name}: no node has {NameOf(missing)}: {Describe(nodes)}");
+        if (missing is null || cluster.Spec.Restore is not null)
+        {
+            return null;
+        }
+
+        return ClusterError.FailedPrecondition(
+            $"service {spec.Name}: no node has {NameOf(missing)}: {Describe(nodes)}. "
+                + "A node takes about 10 seconds to report a new address"
+        );
     }
+
+    /// <summary>Routes have always accepted the entries that ports refuse, so they only get a warning.</summary>
+    internal static IEnumerable<string> WarningsOf(ServiceSpec spec) =>
+        from route in spec.Routes
+        let steps = route.Middlewares.SelectMany(ClientsOf)
+        from mistake in route.Allow.Concat(route.Deny).Concat(steps).Select(ClientSubnets.FindMistake).OfType<string>()
+        select $"service {spec.Name}: route {RouteSyntax.AddressOf(route)}: {mistake}";
+
+    /// <summary>Returns the nodes that are up and have the address.</summary>
+    internal static IEnumerable<NodeRecord> NodesWith(StoreView view, ListenAddress address) =>
+        view.Nodes.Where(node => node.Status.State != NodeState.Down && address.IsOn(node.Description));
 
     internal static IEnumerable<ListenAddress> AddressesOf(ServiceSpec? spec) =>
         spec is null
@@ -72,6 +91,14 @@ public static class ListenChecks
             null => $"an interface {address} with an address",
             { HostBits: 0 } => $"the address {address}",
             _ => $"an address in {address}",
+        };
+
+    private static IEnumerable<string> ClientsOf(RouteMiddleware step) =>
+        step switch
+        {
+            AllowList list => list.Subnets,
+            Maintenance page => page.Allow,
+            _ => [],
         };
 
     private static string Describe(NodeRecord[] nodes)

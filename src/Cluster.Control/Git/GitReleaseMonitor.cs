@@ -1,4 +1,5 @@
 using Cluster.Control.Api;
+using Cluster.Control.Exposure;
 using Cluster.Control.Releases;
 using Cluster.Model.Git;
 using Cluster.Model.Parsing;
@@ -200,7 +201,8 @@ public static class GitReleaseMonitor
             return git with { Attempt = failed };
         }
 
-        if (StackCommands.Rollback(transaction, stack.Id, target.Key.Number, ids).Error is { } error)
+        Result<StackDeployment> restored = StackCommands.Rollback(transaction, stack.Id, target.Key.Number, ids);
+        if (restored.Error is { } error)
         {
             return git with { Attempt = failed with { Error = $"{failed.Error}; rollback failed: {error.Message}" } };
         }
@@ -209,7 +211,9 @@ public static class GitReleaseMonitor
         {
             Attempt = failed with
             {
-                Error = $"{failed.Error}; rolled back to revision {target.Key.Number}",
+                Error =
+                    $"{failed.Error}; rolled back to revision {target.Key.Number}"
+                    + Opening.Summarize(restored.Value.Openings),
                 Content = null,
             },
             Synced = git.Synced is { } synced ? GitDrift.WithPresentFiles(transaction, stack.Name, synced) : null,

@@ -41,7 +41,7 @@ public sealed record ServiceForecast(ServiceRecord Service, ServiceEffect Effect
     /// <summary>A clone is listed, but its loss is no outage.</summary>
     public bool IsOfClone { get; init; }
 
-    public bool IsOutage => !IsOfClone && Effect == ServiceEffect.Stops;
+    public bool IsOutage => !IsOfClone && Effect is ServiceEffect.Stops or ServiceEffect.Unreachable;
 }
 
 /// <summary>The worst comes first. The names are part of the API.</summary>
@@ -49,6 +49,9 @@ public enum ServiceEffect
 {
     /// <summary>No task runs afterwards, its members lose their majority, or an idle service could not start.</summary>
     Stops,
+
+    /// <summary>No remaining node has the address of one of its private ports or routes.</summary>
+    Unreachable,
 
     /// <summary>Fewer tasks run afterwards.</summary>
     Degraded,

@@ -26,7 +26,7 @@ public static class FailureForecaster
             MemberOutcomes members = new(leader.State);
             MemoryOutcomes memory = new(leader.State, after, leader.Memory);
             ServiceOutcomes outcome = new(leader.State, after, quorum.Holds, images, found, memory);
-            services.AddRange(members.Judge([.. outcome.Find()]));
+            services.AddRange(AddressOutcomes.Judge(leader.State, after, members.Judge([.. outcome.Find()])));
             volumes.AddRange(found.Select(members.Judge));
         }
 
@@ -35,7 +35,7 @@ public static class FailureForecaster
 
     /// <summary>
     /// Returns the nodes whose failure alone may be an outage, the most likely first. All others need no forecast:
-    /// they have no data, and each of their services also runs elsewhere.
+    /// they have no data and no address that a service needs, and each of their services also runs elsewhere.
     /// </summary>
     public static IReadOnlyList<NodeRecord> FindSuspects(LeaderView leader)
     {
@@ -43,7 +43,8 @@ public static class FailureForecaster
         IEnumerable<NodeRecord> suspects = state
             .Managers.Where(node => !leader.QuorumWithout([node]).Holds)
             .Concat(state.Nodes.Where(node => state.IsUp(node.Id) && VolumeGroup.OfNode(state, node.Id).Count > 0))
-            .Concat(state.LastingServices().SelectMany(service => FindVitalNodes(state, service)));
+            .Concat(state.LastingServices().SelectMany(service => FindVitalNodes(state, service)))
+            .Concat(state.LastingServices().SelectMany(service => AddressOutcomes.FindVitalNodes(state, service)));
         return [.. suspects.DistinctBy(static node => node.Id)];
     }
 

@@ -1,5 +1,6 @@
 using Cluster.Control.Allocator;
 using Cluster.Control.Api;
+using Cluster.Control.Exposure;
 using Cluster.Control.Members;
 using Cluster.Control.Scaling;
 using Cluster.Control.Scheduler;
@@ -368,7 +369,8 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
             Result<ServiceRecord> back = spec.Error is { } missing ? missing
                 : ServiceEndpoints.Allocate(
                     transaction,
-                    ServiceRevisions.RollBack(transaction, service, spec.Value, previous: null, $"rolled back: {reason}")
+                    ServiceRevisions.RollBack(
+                            transaction, service, spec.Value, previous: null, DescribeRollback(transaction, service, spec.Value, reason))
                         .Because(transaction, cause, cause == UpdateCause.Dependency ? service.Gate!.Dependency : ""),
                     context);
             if (back.IsOk)
@@ -383,6 +385,14 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
         }
 
         return Pause(service, reason, context, cause);
+    }
+
+    /// <summary>Problems and verdicts cut the message at 500 characters, and must still show what opens.</summary>
+    private static string DescribeRollback(StoreView view, ServiceRecord service, ServiceSpec target, string reason)
+    {
+        const int MaxReasonLength = 250;
+        string opened = Opening.Summarize(Opening.Find(view, [service.Spec], [target]));
+        return $"rolled back: {(opened.Length == 0 ? reason : Model.Validation.TextRules.Truncate(reason, MaxReasonLength))}{opened}";
     }
 
     /// <returns>Always null, for a second look: a paused update ends the tasks that it has only prepared.</returns>

@@ -15,12 +15,12 @@ internal static class AddressRules
         ServiceRecord service = facts.Service;
         foreach (ListenAddress address in ListenChecks.AddressesOf(service.Spec).Distinct())
         {
-            IEnumerable<NodeRecord> owners = situation.View.Nodes.Where(node => address.IsOn(node.Description));
-            if (owners.Any(static node => node.Status.State != NodeState.Down))
+            if (ListenChecks.NodesWith(situation.View, address).Any())
             {
                 continue;
             }
 
+            IEnumerable<NodeRecord> owners = situation.View.Nodes.Where(node => address.IsOn(node.Description));
             Symptom symptom = Symptom
                 .Of(ProblemKinds.AddressMissing, service)
                 .Critical()

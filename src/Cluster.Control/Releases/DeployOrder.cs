@@ -1,5 +1,4 @@
 using Cluster.Control.Api;
-using Cluster.Control.Exposure;
 using Cluster.Control.Git;
 using Cluster.Control.Routes;
 using Cluster.Control.StackOperations;
@@ -51,10 +50,6 @@ public sealed record DeployOrder(StackSpec Spec, RequestId Request)
                 .Select(static service => service.Name),
         ];
         StackSpec spec = replaced.Length == 0 ? Spec : TraefikService.WithStopped(Spec, [.. replaced]);
-        ServiceSpec[] before =
-        [
-            .. spec.Services.Select(service => transaction.FindServiceByName(service.Name)?.Spec).OfType<ServiceSpec>(),
-        ];
         Result<StackDeployment> deployed =
             GitAttempt != 0
                 ? GitSyncCommands.Deploy(transaction, spec, GitAttempt, ids)
@@ -66,14 +61,6 @@ public sealed record DeployOrder(StackSpec Spec, RequestId Request)
         IEnumerable<string> notes = replaced.Select(static name =>
             $"service {name} gets no tasks, because the cluster reads Traefik's labels itself"
         );
-        IEnumerable<string> widened = before.SelectMany(service =>
-            Opening.Widened(service, transaction.FindServiceByName(service.Name)?.Spec)
-        );
-        return deployed.IsOk
-            ? deployed.Value with
-            {
-                Notes = [.. deployed.Value.Notes, .. notes, .. widened],
-            }
-            : deployed;
+        return deployed.IsOk ? deployed.Value with { Notes = [.. deployed.Value.Notes, .. notes] } : deployed;
     }
 }

@@ -26,6 +26,8 @@ public sealed record DeployRemarks(IReadOnlyList<string> Warnings, IReadOnlyList
         return new(
             [
                 .. deployment.Notes,
+                .. Opening.OfUpdate(deployment.Openings),
+                .. services.SelectMany(ListenChecks.WarningsOf),
                 .. services.SelectMany(service => OfVolumes(view, service).Concat(OfNewTasks(view, service))),
                 .. OfRoutes(view, services, seesAll),
                 .. file.Services.SelectMany(service => MemberRemarks.OfIgnoredAddress(view, service)),
@@ -68,7 +70,10 @@ public sealed record DeployRemarks(IReadOnlyList<string> Warnings, IReadOnlyList
                 .. ofVolumes,
                 .. ofNewTasks,
                 .. OfRoutes(view, isScaling ? [] : [after], seesAll),
-                .. Opening.Widened(before, after),
+                .. Opening.OfUpdate(isScaling ? [] : Opening.Find(view, before is null ? [] : [before], [after])),
+                .. ListenChecks
+                    .WarningsOf(after)
+                    .Except(before is null ? [] : ListenChecks.WarningsOf(before), StringComparer.Ordinal),
             ],
             [
                 .. OfDependencies(view, after.DependsOn.Except(before?.DependsOn ?? [])),

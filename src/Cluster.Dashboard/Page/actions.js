@@ -28,14 +28,15 @@ export async function send(action, given) {
   }
 }
 
-/** A success shows in the live changes, so only a refusal needs words. */
+/** A success shows in the live changes, so only a refusal needs words, and what a rollback reopens. */
 export async function act(what, action, given) {
   if (pending.has(what)) return;
   pending.add(what);
   dismiss(what);
-  const {error} = await send(action, given);
+  const {error, openings} = await send(action, given);
   pending.delete(what);
   if (error) notify(what, error);
+  if (openings) notify(what, openings.join('; '));
   redraw();
 }
 

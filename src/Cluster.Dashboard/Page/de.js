@@ -867,6 +867,7 @@ export default {
   'No single node failure causes an outage.': 'Der Cluster übersteht den Ausfall jedes einzelnen Knotens.',
   'checked {when}': 'geprüft {when}',
   'quorum is lost': 'Quorum geht verloren',
+  'service is unreachable': 'Dienst ist nicht erreichbar',
   'service stops': 'Dienst fällt aus',
   'volume is unavailable': 'Volume ist nicht verfügbar',
   '{n} node was not checked. Use “cluster explain --without NODE”.':

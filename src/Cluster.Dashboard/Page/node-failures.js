@@ -18,8 +18,10 @@ const rowsOf = ({Nodes: [node], Quorum, Services, Volumes}) => [
     effect: t('quorum is lost'), subject: t('Managers'),
     reasons: [t('Managers remaining: {Remaining}, needed: {Needed}', Quorum)],
   },
-  ...Services.map(({ID, Name, Reasons}) =>
-    ({effect: t('service stops'), subject: serviceLink({id: ID, name: Name}), reasons: Reasons})),
+  ...Services.map(({ID, Name, Effect, Reasons}) => ({
+    effect: Effect === 'unreachable' ? t('service is unreachable') : t('service stops'),
+    subject: serviceLink({id: ID, name: Name}), reasons: Reasons,
+  })),
   ...Volumes.map(volume =>
     ({effect: t('volume is unavailable'), subject: volume.Name, reasons: [lossOf(volume), ...volume.Reasons]})),
 ].filter(Boolean).map((row, index) => ({...row, node, id: `${node} ${index}`}));

@@ -86,7 +86,8 @@ internal static class FieldHistory
     /// Copies into the client's spec the service's current fields that the client does not know, also where it has left
     /// out the object that holds them. A client removes such a field by giving it as null.
     /// </summary>
-    public static void Keep(JsonObject sent, JsonObject present, ApiVersion version)
+    /// <returns>A warning for each new port number that has become private in this way.</returns>
+    public static IReadOnlyList<string> Keep(JsonObject sent, JsonObject present, ApiVersion version)
     {
         foreach ((string path, int since) in Fields)
             if (since > version.Minor) Copy(path, present, sent);
@@ -94,16 +95,17 @@ internal static class FieldHistory
         KeepStrategy(sent, present);
         KeepNetworkCheck(sent, present);
         KeepAddresses(sent, present);
-        KeepInPorts(sent, present);
+        return KeepInPorts(sent, present);
     }
 
     /// <summary>
     /// A port is the same as long as one of its two numbers stays. A number on several addresses is matched in order.
     /// </summary>
-    private static void KeepInPorts(JsonObject sent, JsonObject present)
+    private static List<string> KeepInPorts(JsonObject sent, JsonObject present)
     {
         JsonObject[] before = [.. HolderOf(present, Ports).Objects("Ports")];
         HashSet<JsonObject?> used = [];
+        List<string> warnings = [];
         foreach (JsonObject port in HolderOf(sent, Ports).Objects("Ports"))
         {
             JsonObject? same = (
@@ -115,9 +117,27 @@ internal static class FieldHistory
                 orderby !hasPublished, !hasTarget, !hasAddress, used.Contains(other)
                 select other).FirstOrDefault();
             used.Add(same);
+            if (same is not null && DescribeInherited(port, same) is { } warning) warnings.Add(warning);
             foreach (string name in PortFields) Copy(name, same, port);
         }
+
+        return warnings;
     }
+
+    private static string? DescribeInherited(JsonObject port, JsonObject from)
+    {
+        string number = NumberOf(port, "PublishedPort");
+        if (number == NumberOf(from, "PublishedPort")) return null;
+        List<string> inherited = [];
+        if (port.SpellingOf("HostIp") is null && from["HostIp"] is { } address) inherited.Add($"the address {address}");
+        if (port.SpellingOf("Allow") is null && from["Allow"] is not null) inherited.Add("the allow list");
+        return inherited.Count == 0
+            ? null
+            : $"port {NameOfPort(port)} is private: it gets {string.Join(" and ", inherited)} of port {NameOfPort(from)}, "
+                + "which has the same target; 'cluster service update --publish-add' changes that";
+    }
+
+    private static string NameOfPort(JsonObject port) => $"{port.Field("PublishedPort") ?? 0}:{NumberOf(port, "TargetPort")}";
 
     private static string NumberOf(JsonObject port, string field)
     {

@@ -84,11 +84,11 @@ internal sealed class ServiceRoutes(NodeConnection node, RegistryLogins logins)
         Service service = await FindAsync(call);
         string? warning = null;
         string? ofNetworks = null;
-        IReadOnlyList<string> remarks = [], ofLogin = [];
+        IReadOnlyList<string> remarks = [], ofLogin = [], ofPorts = [];
         switch (call.Query("rollback"))
         {
             case "" or "none":
-                FieldHistory.Keep(body, ServiceJson.Of(service.Spec.ToModel()), call.Version);
+                ofPorts = FieldHistory.Keep(body, ServiceJson.Of(service.Spec.ToModel()), call.Version);
                 ServiceSpec spec = SentForm.Restore(ServiceReader.Read(body, service.Spec.Replicas), service.ToModel(), call.IsGoLibrary());
                 ofNetworks = ServiceReader.WarningOf(body);
                 ofLogin = await logins.TakeAsync(call.Header(RegistryLogins.Header), spec, call.Ct);
@@ -103,14 +103,15 @@ internal sealed class ServiceRoutes(NodeConnection node, RegistryLogins logins)
                 break;
             case "previous":
                 RollbackServiceRequest rollback = new() { ServiceId = service.Id };
-                await node.ChangeAsync(
+                RollbackServiceResponse restored = await node.ChangeAsync(
                     id => node.Control.RollbackServiceAsync(new(rollback) { RequestId = id, Version = version }, node.Soon(call.Ct)), call.Ct);
+                remarks = restored.Warnings;
                 break;
             default:
                 throw ApiException.Invalid($"unknown rollback '{call.Query("rollback")}': write previous, or leave it out");
         }
 
-        await call.ReplyAsync(new JsonObject { ["Warnings"] = Warnings([warning, ofNetworks, .. ofLogin, .. remarks]) });
+        await call.ReplyAsync(new JsonObject { ["Warnings"] = Warnings([warning, ofNetworks, .. ofLogin, .. ofPorts, .. remarks]) });
     }
 
     private async Task RemoveAsync(ApiCall call)

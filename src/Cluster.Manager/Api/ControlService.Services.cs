@@ -2,6 +2,7 @@ using Cluster.Api.Codec;
 using Cluster.Api.Errors;
 using Cluster.Api.V1;
 using Cluster.Control.Api;
+using Cluster.Control.Exposure;
 using Cluster.Control.Releases;
 using Cluster.Control.Scheduler;
 using Cluster.Manager.StackOperations;
@@ -75,7 +76,7 @@ internal sealed partial class ControlService
         if (before?.Container.Readiness is { } readiness && spec.Container.Readiness is null && !request.RemoveReadiness)
             spec = spec with { Container = spec.Container with { Readiness = readiness } };
         if (before is not null && !request.RemoveMemberSettings) spec = spec.KeepingMemberSettings(before);
-        if (before is not null && !request.KnowsPortRestrictions) spec = Control.Exposure.ListenChecks.KeepRestrictions(spec, before);
+        if (before is not null && !request.KnowsPortRestrictions) spec = ListenChecks.KeepRestrictions(spec, before);
         ServiceRecord service = (await control.SubmitAsync(
             ActorOf(context), requestId, ServiceCommands.UpdateRequest,
             tx => new ServiceOrders(tx, NotesOf(request.ClientNotes), ids).Update(id, request.Version, spec, request.ReleaseVolumes),
@@ -186,15 +187,20 @@ internal sealed partial class ControlService
     {
         ServiceId id = new(ReadId(request.ServiceId, "service_id"));
         RequestId requestId = ReadRequestId(request.RequestId);
+        ServiceRecord? before = control.Committed.Current.GetService(id);
         ServiceRecord service = (await control.SubmitAsync(ActorOf(context), requestId, ServiceCommands.RollbackRequest, tx =>
             ServiceCommands.Rollback(tx, id, request.Version, request.Revision), context.CancellationToken)).OrThrow();
-        return new RollbackServiceResponse { Service = service.ToProto() };
+        return new RollbackServiceResponse { Service = service.ToProto(), Warnings = { WarningsOfRollback(before, service) } };
     });
+
+    private IEnumerable<string> WarningsOfRollback(ServiceRecord? before, ServiceRecord after) =>
+        before is null ? [] : Opening.OfRollback(Opening.Find(control.Committed.Current, [before.Spec], [after.Spec]));
 
     public override Task<SteerUpdateResponse> SteerUpdate(SteerUpdateRequest request, ServerCallContext context) =>
         Replies.Of(async () =>
         {
             ServiceId id = new(ReadId(request.ServiceId, "service_id"));
+            ServiceRecord? before = control.Committed.Current.GetService(id);
             ServiceRecord service = (await control.SubmitAsync(
                 ActorOf(context), ReadRequestId(request.RequestId), UpdateCommands.Request,
                 tx => request.Action switch
@@ -205,7 +211,7 @@ internal sealed partial class ControlService
                     _ => Model.ClusterError.Invalid("action: you can use pause, continue and abort"),
                 },
                 context.CancellationToken)).OrThrow();
-            return new SteerUpdateResponse { Service = service.ToProto() };
+            return new SteerUpdateResponse { Service = service.ToProto(), Warnings = { WarningsOfRollback(before, service) } };
         });
 
     public override Task<RemoveServiceResponse> RemoveService(RemoveServiceRequest request, ServerCallContext context) => Replies.Of(async () =>

@@ -2,6 +2,7 @@ using Cluster.Api.Codec;
 using Cluster.Api.Errors;
 using Cluster.Api.V1;
 using Cluster.Control.Api;
+using Cluster.Control.Exposure;
 using Cluster.Control.Git;
 using Cluster.Control.Releases;
 using Cluster.Control.Scheduler;
@@ -70,7 +71,7 @@ internal sealed partial class ControlService
             After = after.ToProto(),
             Files = { SecretsOf(transaction, before is null ? [after] : [before, after]) },
             Warnings = { PlacementForecast.Of(transaction, order.Spec.Name), ofGit },
-            Notes = { Control.Exposure.Opening.Plan(view, transaction, order.Spec).Except(plan.Notes, StringComparer.Ordinal) },
+            Notes = { plan.Openings.Where(static opening => opening.IsNew).Select(static opening => opening.ToString()) },
             AcceptsSnapshot = view.Cluster is { FeatureLevel: >= FeatureLevels.Third },
             TakesSnapshots = view.Cluster is { FeatureLevel: >= FeatureLevels.Fourth },
         };
@@ -106,7 +107,12 @@ internal sealed partial class ControlService
                 return ReleaseRequests.Remember(tx, requestId, GitSourceCommands.PauseAfter(tx, restored, "after a rollback"));
             },
             context.CancellationToken)).OrThrow();
-        return new RollbackStackResponse { Stack = deployment.Stack.ToProto(), Changes = { deployment.Changes.Select(ToProto) } };
+        return new RollbackStackResponse
+        {
+            Stack = deployment.Stack.ToProto(),
+            Changes = { deployment.Changes.Select(ToProto) },
+            Warnings = { Opening.OfRollback(deployment.Openings) },
+        };
     });
 
     public override Task<RollbackStackDataResponse> RollbackStackData(RollbackStackDataRequest request, ServerCallContext context) =>

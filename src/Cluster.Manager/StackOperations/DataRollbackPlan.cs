@@ -1,4 +1,5 @@
 using Cluster.Control.Api;
+using Cluster.Control.Exposure;
 using Cluster.Model.Objects;
 using Cluster.Model.Parsing;
 using Cluster.Model.StackSnapshots;
@@ -74,7 +75,7 @@ internal static class DataRollbackPlan
         }
     }
 
-    /// <summary>Returns the lines about what may lock the services out of their data.</summary>
+    /// <summary>Returns the lines about what may lock the services out of their data, and about what opens.</summary>
     public static IEnumerable<string> WarningsOf(StackDeployment plan) =>
-        plan.Notes.Select(static secret => $"not rolled back: {secret}");
+        plan.Notes.Select(static secret => $"not rolled back: {secret}").Concat(Opening.OfRollback(plan.Openings));
 }

@@ -26,9 +26,9 @@ public sealed record PortRestriction(ListenAddress? Address, ValueList<string> A
             return ClusterError.Invalid($"allow can be given at most {RouteValidator.MaxItems} times");
         }
 
-        if (Allow.FirstOrDefault(static text => RouteValidator.ParseSubnet(text) is null) is { } wrong)
+        if (Allow.Select(ClientSubnets.FindMistake).OfType<string>().FirstOrDefault() is { } mistake)
         {
-            return ClusterError.Invalid($"allow: '{wrong}' is not an address or a subnet such as 10.0.0.0/8");
+            return ClusterError.Invalid($"allow: {mistake}");
         }
 
         return Address?.Validate();

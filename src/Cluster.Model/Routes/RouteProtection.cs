@@ -13,6 +13,14 @@ public static class RouteProtection
         || !route.Deny.IsEmpty
         || route.Middlewares.Any(static middleware => middleware.IsGuard);
 
+    /// <summary>Returns the lists of addresses and subnets that a client must each be on.</summary>
+    public static IEnumerable<ValueList<string>> AllowLists(this RouteSpec route) =>
+        route
+            .Middlewares.OfType<AllowList>()
+            .Select(static step => step.Subnets)
+            .Prepend(route.Allow)
+            .Where(static list => !list.IsEmpty);
+
     /// <summary>Whether the route refuses, challenges or redirects some requests.</summary>
     public static bool Protects(this RouteSpec route) =>
         route.IsGuarded()

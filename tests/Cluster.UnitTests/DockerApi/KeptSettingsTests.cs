@@ -107,6 +107,26 @@ public sealed class KeptSettingsTests
         );
     }
 
+    [Theory]
+    [InlineData(
+        """{"TargetPort":80,"PublishedPort":8081}""",
+        "port 8081:80/tcp is private: it gets the address 127.0.0.1 of port 8080:80/tcp"
+    )]
+    [InlineData("""{"TargetPort":80,"PublishedPort":8081,"HostIp":null}""", null)]
+    [InlineData("""{"TargetPort":81,"PublishedPort":8081}""", null)]
+    public void Says_when_a_new_port_inherits_an_address(string added, string? expected)
+    {
+        string sent = $$"""{"EndpointSpec":{"Ports":[{"TargetPort":80,"PublishedPort":8080},{{added}}]} }""";
+
+        IReadOnlyList<string> warnings = FieldHistory.Keep(
+            JsonNode.Parse(sent)!.AsObject(),
+            ServiceJson.Of(Present),
+            new ApiVersion(44)
+        );
+
+        Assert.Equal(expected, warnings.SingleOrDefault()?.Split(',')[0]);
+    }
+
     private static ServiceSpec Update(string sent, ServiceSpec? present = null)
     {
         JsonObject body = JsonNode.Parse(sent)!.AsObject();

@@ -2,6 +2,7 @@ using Cluster.Api.Codec;
 using Cluster.Control.Api;
 using Cluster.Control.Dispatcher.Assignments;
 using Cluster.Control.Exposure;
+using Cluster.Control.NodeFailures;
 using Cluster.Model;
 using Cluster.Model.Addresses;
 using Cluster.Model.Ids;
@@ -59,6 +60,10 @@ public sealed class PrivatePortTests
     [InlineData("[fe80::1]:80:80", "link-local")]
     [InlineData("target=80,address=", "is not an address")]
     [InlineData("target=80,allow=", "allow: '' is not")]
+    [InlineData("target=80,allow=::ffff:10.0.0.2", "matches no IPv4 client: write 10.0.0.2")]
+    [InlineData("target=80,allow=10.0.0.5/8", "has host bits: write 10.0.0.0/8")]
+    [InlineData("target=80,allow=fd00::5/64", "has host bits: write fd00::/64")]
+    [InlineData("target=80,allow=010.0.0.5", "is read as 8.0.0.5")]
     [InlineData("target=80,address=eth1,address=eth2", "two addresses")]
     [InlineData("target=80,address=127.0.0.1,allow=10.0.0.0/8", "no clients to allow")]
     public void Refuses_a_malformed_port(string text, string reason) =>
@@ -67,6 +72,7 @@ public sealed class PrivatePortTests
     [Theory]
     [InlineData("10.0.1.0/24:80:80", "no node has an address in 10.0.1.0/24: a has eth1 (10.0.0.5 fd00::5)")]
     [InlineData("10.0.0.6:80:80", "no node has the address 10.0.0.6")]
+    [InlineData("10.0.0.6:80:80", "seconds to report a new address")]
     [InlineData("eth2:80:80", "no node has an interface eth2")]
     [InlineData("eth1:80:80 80:80", "published twice")]
     [InlineData("eth1:80:80 10.0.0.5:80:81", "different settings")]
@@ -210,42 +216,29 @@ public sealed class PrivatePortTests
         Assert.Equal("service db is unreachable on eth1", scene.Single(ProblemKinds.AddressMissing).Summary);
     }
 
-    [Theory]
-    [InlineData("eth1:80:80", "80:80", "port 80:80/tcp becomes public (it was on eth1)")]
-    [InlineData("10.0.0.5:80:80", "10.0.0.0/24:80:80", "port 80:80/tcp opens on 10.0.0.0/24 (it was on 10.0.0.5)")]
-    [InlineData(
-        "target=80,allow=10.0.0.1",
-        "target=80,allow=10.0.0.0/8",
-        "port 80/tcp opens on all addresses for 10.0.0.0/8 (it was on all addresses for 10.0.0.1)"
-    )]
-    [InlineData("target=80,allow=10.0.0.0/8", "target=80,address=eth1,allow=10.0.0.1", null)]
-    [InlineData("10.0.0.0/24:80:80", "10.0.0.5:81:80", null)]
-    [InlineData("80:80", "eth1:80:80", null)]
-    [InlineData("eth1:80:80", "127.0.0.1:80:80", null)]
-    public void Says_what_becomes_more_open(string before, string after, string? expected) =>
-        Assert.Equal(
-            expected is null ? null : $"service db: {expected}",
-            Opening.Widened(SpecOf(before), SpecOf(after)).SingleOrDefault()
-        );
-
     [Fact]
-    public void The_plan_names_new_ports_and_routes_and_lost_guards()
+    public void The_failure_of_the_only_node_with_an_address_is_an_outage()
     {
-        AddNode(_scene, "a", Private);
-        ServiceSpec first = SpecOf("81:81", "a.test,address=eth1 b.test,deny=10.0.0.1");
-        ServiceSpec second = SpecOf("81:81 82:82", "a.test b.test");
-        ServiceId id = _scene.AddService("db", 1, _ => first);
-        Cluster.Store.StoreSnapshot before = _scene.State;
-        _scene.Update(id, _ => second);
+        NodeId other = AddNode(_scene, "a");
+        AddNode(_scene, "b", Private);
+        _scene.AddService("db", 1, static spec => spec with { Ports = PortsOf("10.0.0.5:80:80 eth1:81:80"), Placement =
+                    new() { Constraints = ["node.hostname==a"] } });
+        _scene.AgentsObey();
+        NodeRecord owner = _scene.State.FindNodeByName("b")!;
 
+        ServiceForecast db = Assert.Single(FailureForecaster.Without(Leader(), [owner], default).Services);
+
+        Assert.Equal((ServiceEffect.Unreachable, 1, true), (db.Effect, db.After, db.IsOutage));
         Assert.Equal(
-            [
-                "service db: port 82:82/tcp becomes public",
-                "service db: route a.test becomes public (it was on eth1)",
-                "service db: route b.test becomes public (it was public, behind access rules)",
-            ],
-            Opening.Plan(before, _scene.State, new StackSpec { Name = "app", Services = [second] })
+            ["no remaining node has the address 10.0.0.5", "no remaining node has an interface eth1 with an address"],
+            db.Reasons
         );
+        Assert.Contains(owner, FailureForecaster.FindSuspects(Leader()));
+
+        SetInterfaces(_scene, other, Private);
+        Assert.Empty(FailureForecaster.Without(Leader(), [owner], default).Services);
+
+        LeaderView Leader() => LeaderView.Capture(_scene.State, _scene.Now, [new(1, true, true)], new());
     }
 
     private static ValueList<PortSpec> PortsOf(string text) =>
@@ -254,7 +247,7 @@ public sealed class PrivatePortTests
                 .SelectMany(static port => PortSyntax.Parse(port).Value),
         ];
 
-    private static ServiceSpec SpecOf(string ports, string routes = "") =>
+    internal static ServiceSpec SpecOf(string ports, string routes = "") =>
         new()
         {
             Name = "db",

@@ -128,6 +128,31 @@ public sealed class GitSyncTests
     }
 
     [Fact]
+    public void A_rollback_says_what_it_reopens()
+    {
+        StackSpec open = Spec("web:1");
+        Follow(Source with { DeployTimeout = TimeSpan.FromSeconds(30) });
+        Release(
+            First,
+            open with
+            {
+                Services = [open.Services[0] with { Ports = [new(PortProtocol.Tcp, 80, 81, PublishMode.Ingress)] }],
+            }
+        );
+        Assert.True(Poll(Second));
+        Deploy(Spec("web:2"));
+
+        _scene.Advance(TimeSpan.FromSeconds(30));
+        Monitor();
+
+        Assert.EndsWith(
+            "revision 1; warning: service app_web: port 81:80/tcp becomes public",
+            Sync.Problem,
+            StringComparison.Ordinal
+        );
+    }
+
+    [Fact]
     public void Rolls_back_a_release_that_never_runs()
     {
         Follow(Source with { DeployTimeout = TimeSpan.FromSeconds(30) });

@@ -569,6 +569,44 @@ public sealed class StackBoundaryTests : IAsyncLifetime
         }
     }
 
+    [Fact]
+    public async Task Hears_what_its_rollbacks_reopen()
+    {
+        const string Opens = "service staging-pr7_web: port 80/tcp becomes public (it was on 127.0.0.1)";
+        StackSpec spec = StackOf("staging-pr7");
+        PortSpec port = new()
+        {
+            Protocol = PortProtocol.Tcp,
+            Mode = PublishMode.Ingress,
+            TargetPort = 80,
+        };
+        spec.Services[0].Ports.Add(port);
+        await _ci.DeployStackAsync(new() { RequestId = NextRequest, Spec = spec });
+        port.LoopbackOnly = true;
+        Stack stack = (await _ci.DeployStackAsync(new() { RequestId = NextRequest, Spec = spec })).Stack;
+
+        RollbackStackRequest ofStack = new()
+        {
+            RequestId = NextRequest,
+            StackId = stack.Id,
+            Revision = 1,
+        };
+        Assert.Equal([Opens], (await _ci.RollbackStackAsync(ofStack)).Warnings);
+
+        await UpdateAsync(_ci, static one => one.Ports[0].LoopbackOnly = true, "staging-pr7_web");
+        RollbackServiceResponse ofService = await WithNewestAsync("staging-pr7_web", service =>
+            _ci.RollbackServiceAsync(
+                new()
+                {
+                    RequestId = NextRequest,
+                    ServiceId = service.Id,
+                    Version = service.Meta.Version,
+                }
+            )
+        );
+        Assert.Equal([Opens], ofService.Warnings);
+    }
+
     private Task<UpdateServiceResponse> UpdateAsync(
         ControlClient control,
         Action<ServiceSpec> change,

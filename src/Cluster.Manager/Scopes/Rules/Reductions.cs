@@ -96,10 +96,14 @@ internal static class Reductions
             service.PreviousSpec = null;
         }
 
-        // Only the words of a failure can name other objects.
+        // Only the words of a failure, and the routes that a rollback opens, can name other objects.
         if (service.Update is { Failures: > 0 } update)
         {
             update.Message = view.Redact(update.Message);
+        }
+        else if (service.Update?.Message.Split(Control.Exposure.Opening.StoredMark, 2) is [var reason, var openings])
+        {
+            service.Update.Message = reason + Control.Exposure.Opening.StoredMark + view.Redact(openings);
         }
     }
 

@@ -51,12 +51,20 @@ internal static class ServiceRules
             new ScopeRule<RollbackServiceRequest, RollbackServiceResponse>("Control/RollbackService")
             {
                 Check = static (view, request) => view.RequireService(request.ServiceId),
-                Reduce = static (view, response) => view.Reduce(response.Service),
+                Reduce = static (view, response) =>
+                {
+                    view.Reduce(response.Service);
+                    view.Redact(response.Warnings);
+                },
             },
             new ScopeRule<SteerUpdateRequest, SteerUpdateResponse>("Control/SteerUpdate")
             {
                 Check = static (view, request) => view.RequireService(request.ServiceId),
-                Reduce = static (view, response) => view.Reduce(response.Service),
+                Reduce = static (view, response) =>
+                {
+                    view.Reduce(response.Service);
+                    view.Redact(response.Warnings);
+                },
             },
             new ScopeRule<RemoveServiceRequest, RemoveServiceResponse>("Control/RemoveService")
             {

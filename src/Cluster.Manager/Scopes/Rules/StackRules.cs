@@ -50,7 +50,11 @@ internal static class StackRules
             new ScopeRule<RollbackStackRequest, RollbackStackResponse>("Control/RollbackStack")
             {
                 Check = static (view, request) => view.RequireStack(request.StackId),
-                Reduce = static (view, response) => view.Reduce(response.Stack),
+                Reduce = static (view, response) =>
+                {
+                    view.Reduce(response.Stack);
+                    view.Redact(response.Warnings);
+                },
             },
             new ScopeRule<RollbackStackDataRequest, RollbackStackDataResponse>("Control/RollbackStackData")
             {
@@ -59,6 +63,7 @@ internal static class StackRules
                 {
                     view.Reduce(response.Stack);
                     view.Redact(response.Plan);
+                    view.Redact(response.Warnings);
                 },
             },
             new ScopeRule<RemoveStackRequest, RemoveStackResponse>("Control/RemoveStack")

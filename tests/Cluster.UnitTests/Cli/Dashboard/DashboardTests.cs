@@ -281,6 +281,17 @@ public sealed class DashboardTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Shows_what_a_rollback_reopens_as_the_command_does()
+    {
+        const string Opens = "service web: port 80/tcp becomes public";
+        _daemon.Control.RollbackWarnings.Add(Opens);
+
+        Assert.Equal(Opens, (string?)(await _dashboard.PostAsync("rollback", OfService())).Answer["openings"]![0]);
+        Assert.Equal(Opens, (string?)(await _dashboard.PostAsync("rollback-stack", new() { ["stack"] = "k1" })).Answer["openings"]![0]);
+        Assert.Equal($"warning: {Opens}\n", (await _daemon.RunAsync("service", "rollback", "-d", "web")).Error);
+    }
+
+    [Fact]
     public async Task Hands_on_why_the_cluster_refuses()
     {
         _daemon.Control.FailNext(StatusCode.PermissionDenied);

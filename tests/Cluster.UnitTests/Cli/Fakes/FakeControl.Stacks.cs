@@ -83,7 +83,7 @@ internal sealed partial class FakeControl
     public List<StoredFile> StackFiles { get; } = [];
 
     public override Task<RollbackStackResponse> RollbackStack(RollbackStackRequest request, ServerCallContext context) =>
-        Change(request, new RollbackStackResponse { Changes = { StackChanges } });
+        Change(request, new RollbackStackResponse { Changes = { StackChanges }, Warnings = { RollbackWarnings } });
 
     public override Task<ListRevisionsResponse> ListRevisions(ListRevisionsRequest request, ServerCallContext context)
     {

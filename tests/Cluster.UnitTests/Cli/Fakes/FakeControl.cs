@@ -193,11 +193,13 @@ internal sealed partial class FakeControl : Cluster.Api.V1.Control.ControlBase
         return global::Cluster.Control.Releases.DeployRemarks.Of(view, before?.ToModel(), spec, spec, seesAll: true);
     }
 
+    public List<string> RollbackWarnings { get; } = [];
+
     public override Task<RollbackServiceResponse> RollbackService(RollbackServiceRequest request, ServerCallContext context)
     {
         Service service = Services.Find(s => s.Id == request.ServiceId)!;
         OnService?.Invoke(service);
-        return Change(request, new RollbackServiceResponse { Service = service });
+        return Change(request, new RollbackServiceResponse { Service = service, Warnings = { RollbackWarnings } });
     }
 
     public override Task<SteerUpdateResponse> SteerUpdate(SteerUpdateRequest request, ServerCallContext context) =>

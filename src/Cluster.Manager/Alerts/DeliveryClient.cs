@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using System.Text.RegularExpressions;
 using Cluster.Model.Alerts;
 using Cluster.Model.Parsing;
 using Cluster.Model.Validation;
@@ -10,9 +11,9 @@ namespace Cluster.Manager.Alerts;
 
 /// <summary>
 /// Makes one attempt to reach a receiver, within a time limit. Each attempt has its own connection. No result contains the
-/// receiver's URL or credentials.
+/// receiver's URL, credentials or template.
 /// </summary>
-internal sealed class DeliveryClient(TimeProvider time)
+internal sealed partial class DeliveryClient(TimeProvider time)
 {
     public const string TlsError =
         "the TLS handshake failed: check the server's certificate, or give its CA with --ca-cert";
@@ -94,7 +95,7 @@ internal sealed class DeliveryClient(TimeProvider time)
             },
         };
 
-    /// <summary>Servers repeat the path or the login in their responses.</summary>
+    /// <summary>Servers repeat the path, the login or the body in their responses.</summary>
     private static string Redact(string text, ReceiverSpec receiver)
     {
         Uri url = new(receiver.Url);
@@ -118,6 +119,11 @@ internal sealed class DeliveryClient(TimeProvider time)
             receiver.Token,
             receiver.Password,
             .. parts,
+            .. TemplateWord()
+                .Matches(receiver.Template)
+                .Where(static word => !word.Groups["key"].Success)
+                .Select(static word => word.Value)
+                .Distinct(StringComparer.Ordinal),
             .. logins.Select(static login => Convert.ToBase64String(Encoding.UTF8.GetBytes(login))),
         ];
         foreach (
@@ -129,4 +135,11 @@ internal sealed class DeliveryClient(TimeProvider time)
 
         return text;
     }
+
+    /// <summary>Any longer word of a template may be a credential. The keys of its JSON stay, because errors name them.</summary>
+    [GeneratedRegex(
+        """[^\s"{}\[\]\\/:,]{6,}(?<key>"\s*:)?""",
+        RegexOptions.ExplicitCapture | RegexOptions.NonBacktracking
+    )]
+    private static partial Regex TemplateWord();
 }

@@ -77,6 +77,15 @@ public sealed class DeliveryClientTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Reports_a_refusal_without_the_credentials_of_the_template()
+    {
+        _server.Respond = static _ => RecordingServer.Response(400, "bad routing_key R0UT1NG+k3y, or user s3cond", "");
+        string template = """{{$user := "s3cond"}}{"routing_key" : "R0UT1NG+k3y", "user": "{{$user}}"}""";
+        DeliveryResult result = await SendAsync(Webhook with { Template = template });
+        Assert.Equal("bad routing_key ***, or user ***", result.Response);
+    }
+
+    [Fact]
     public async Task Sends_nothing_if_the_template_fails_for_a_message()
     {
         DeliveryResult result = await SendAsync(Webhook with { Template = "{{.title}}" });

@@ -183,7 +183,9 @@ internal sealed class OidcFlows(
     {
         if (response.TryGetProperty("error", out _))
         {
-            string error = $"{TextOf(response, "error")} {TextOf(response, "error_description")}".Trim();
+            string error = _client
+                .Redact($"{TextOf(response, "error")} {TextOf(response, "error_description")}")
+                .Trim();
             throw new LoginRefusedException($"provider {provider.Name} responds: {LoginRefusedException.Quote(error)}");
         }
     }
@@ -210,12 +212,11 @@ internal sealed class OidcFlows(
         }
 
         // Many providers keep their ID tokens small.
-        bool lacksClaims = wanted.Any(claim => token.Claims.All(claim).Count == 0);
+        string? missing = wanted.FirstOrDefault(claim => token.Claims.All(claim).Count == 0);
         bool hasUserInfo = !string.IsNullOrEmpty(configuration.UserInfoEndpoint);
-        if (lacksClaims && hasUserInfo && TextOf(tokens, "access_token") is { } accessToken)
+        if (missing is not null && hasUserInfo && TextOf(tokens, "access_token") is { } accessToken)
         {
-            Uri endpoint = _client.Check(configuration.UserInfoEndpoint, "userinfo_endpoint");
-            LoginClaims more = new(await _client.GetAsync(endpoint, accessToken, ct), provider.TrustsEmail);
+            LoginClaims more = await ReadUserInfoAsync(accessToken, missing, ct);
             if (more.Subject != token.Claims.Subject)
             {
                 throw new LoginRefusedException(
@@ -227,5 +228,24 @@ internal sealed class OidcFlows(
         }
 
         return token;
+    }
+
+    /// <summary>A failure ends the login: with fewer claims, the user could get another name, which may not be blocked.</summary>
+    private async Task<LoginClaims> ReadUserInfoAsync(string accessToken, string missing, CancellationToken ct)
+    {
+        Uri endpoint = _client.Check(configuration.UserInfoEndpoint, "userinfo_endpoint");
+        try
+        {
+            return new(await _client.GetAsync(endpoint, accessToken, ct), provider.TrustsEmail);
+        }
+        catch (LoginRefusedException e)
+        {
+            string remedy =
+                missing == provider.NameClaim ? "choose another --name-claim" : "change the rules that need it";
+            throw new LoginRefusedException(
+                $"the ID token has no usable claim '{missing}', and {e.Message}. If that lasts, an administrator can "
+                    + $"make provider {provider.Name} put the claim into the token, or {remedy}"
+            );
+        }
     }
 }

@@ -88,8 +88,33 @@ internal sealed class ProviderClient(LoginProvider provider) : IDisposable
     public static string? ErrorOf(JsonElement response) =>
         response.TryGetProperty("error", out JsonElement error) ? error.ToString() : null;
 
+    /// <summary>A provider may repeat the request in an error, which an anonymous caller reads.</summary>
+    public string Redact(string text)
+    {
+        if (provider.ClientSecret.Length == 0)
+        {
+            return text;
+        }
+
+        string escaped = Uri.EscapeDataString(provider.ClientSecret);
+        string[] forms =
+        [
+            BasicLogin(),
+            escaped,
+            escaped.Replace("%20", "+", StringComparison.Ordinal),
+            provider.ClientSecret,
+        ];
+        return forms.Aggregate(text, static (rest, form) => rest.Replace(form, "***", StringComparison.Ordinal));
+    }
+
     private static bool MayRefuseMethod(JsonElement response) =>
         ErrorOf(response) is InvalidClient or UnauthorizedClient or InvalidRequest;
+
+    private string BasicLogin()
+    {
+        string pair = $"{Uri.EscapeDataString(provider.ClientId)}:{Uri.EscapeDataString(provider.ClientSecret)}";
+        return Convert.ToBase64String(Encoding.ASCII.GetBytes(pair));
+    }
 
     private string[] MethodsOf(OpenIdConnectConfiguration configuration, string preferred)
     {
@@ -115,8 +140,7 @@ internal sealed class ProviderClient(LoginProvider provider) : IDisposable
         Dictionary<string, string> fields = new(form, StringComparer.Ordinal);
         if (method == SecretInHeader)
         {
-            string pair = $"{Uri.EscapeDataString(provider.ClientId)}:{Uri.EscapeDataString(provider.ClientSecret)}";
-            request.Headers.Authorization = new("Basic", Convert.ToBase64String(Encoding.ASCII.GetBytes(pair)));
+            request.Headers.Authorization = new("Basic", BasicLogin());
         }
         else
         {

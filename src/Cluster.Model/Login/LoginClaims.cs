@@ -2,10 +2,12 @@ using System.Text.Json;
 
 namespace Cluster.Model.Login;
 
-/// <summary>The claims of a verified token. Each is a list of texts; objects are left out.</summary>
+/// <summary>The claims of a verified token. Each is a list of texts.</summary>
+/// <remarks>A claim within an object is named by its path, such as <c>realm_access.roles</c>.</remarks>
 public sealed class LoginClaims
 {
     private const string VerifiedClaim = "email_verified";
+    private const int MaxPathLength = 256;
 
     /// <summary>Lists the claims that must be fetched from elsewhere (OpenID Connect Core, 5.6.2).</summary>
     private const string DistributedClaim = "_claim_names";
@@ -17,13 +19,7 @@ public sealed class LoginClaims
     /// <param name="trustsEmail">See <see cref="LoginProvider.TrustsEmail"/>.</param>
     public LoginClaims(JsonElement payload, bool trustsEmail = false)
     {
-        foreach (JsonProperty claim in payload.EnumerateObject())
-        {
-            IEnumerable<JsonElement> values =
-                claim.Value.ValueKind == JsonValueKind.Array ? claim.Value.EnumerateArray() : [claim.Value];
-            _values[claim.Name] = [.. values.Select(TextOf).OfType<string>()];
-        }
-
+        Add(payload, prefix: "");
         if (payload.TryGetProperty(DistributedClaim, out JsonElement names) && names.ValueKind == JsonValueKind.Object)
         {
             _distributed.UnionWith(names.EnumerateObject().Select(static name => name.Name));
@@ -53,6 +49,34 @@ public sealed class LoginClaims
         foreach ((string claim, string[] values) in others._values)
         {
             _values.TryAdd(claim, values);
+        }
+    }
+
+    /// <summary>Zitadel sends roles as the names of objects. Another member, such as <c>"admin": false</c>, grants nothing.</summary>
+    private static IEnumerable<string?> TextsOf(JsonElement value) =>
+        value.ValueKind switch
+        {
+            JsonValueKind.Array => value.EnumerateArray().Select(TextOf),
+            JsonValueKind.Object => value.EnumerateObject().Where(IsObject).Select(static member => member.Name),
+            _ => [TextOf(value)],
+        };
+
+    private static bool IsObject(JsonProperty member) => member.Value.ValueKind == JsonValueKind.Object;
+
+    /// <summary>Inner claims come first, so that a claim with a dot in its own name replaces one with that path.</summary>
+    private void Add(JsonElement holder, string prefix)
+    {
+        foreach (JsonProperty inner in holder.EnumerateObject().Where(IsObject))
+        {
+            if (prefix.Length + inner.Name.Length < MaxPathLength)
+            {
+                Add(inner.Value, $"{prefix}{inner.Name}.");
+            }
+        }
+
+        foreach (JsonProperty claim in holder.EnumerateObject())
+        {
+            _values[prefix + claim.Name] = [.. TextsOf(claim.Value).OfType<string>()];
         }
     }
 

@@ -43,6 +43,7 @@ internal static class RuleAnchors
         "given_name",
         "family_name",
         "nickname",
+        "address",
         "locale",
         "zoneinfo",
     ];
@@ -94,7 +95,8 @@ internal static class RuleAnchors
             return IsOwnAddress(condition.Pattern);
         }
 
-        bool isAssigned = IsPublic(provider) ? AccountClaims.Contains(claim) : !CommonClaims.Contains(claim);
+        string outermost = claim.Split('.')[0];
+        bool isAssigned = IsPublic(provider) ? AccountClaims.Contains(claim) : !CommonClaims.Contains(outermost);
         return (isAssigned || claim == provider.GroupsClaim) && HasFixedOwner(condition.Pattern);
     }
 

@@ -52,6 +52,9 @@ internal sealed class FakeProvider : IAsyncDisposable
     /// <summary>Where the client must send its secret. It is refused in the other place, and in both at once.</summary>
     public bool WantsSecretInForm { get; set; }
 
+    /// <summary>Replaces the response of the token endpoint.</summary>
+    public Func<HttpRequest, JsonObject>? TokenResponse { get; set; }
+
     public bool RequiresDevicePkce { get; set; }
 
     public static JsonObject Person(string name, params string[] groups) =>
@@ -172,6 +175,7 @@ internal sealed class FakeProvider : IAsyncDisposable
         {
             "/keys" => Keys(),
             "/userinfo" => User,
+            "/token" when TokenResponse is not null => TokenResponse(http.Request),
             "/token" => Redeem(http.Request, await http.Request.ReadFormAsync(http.RequestAborted)),
             "/device" => BeginDevice(http.Request, await http.Request.ReadFormAsync(http.RequestAborted)),
             _ => new()

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Cluster.Cli.CommandLine;
 using Cluster.Client.CommandLine;
@@ -113,6 +114,44 @@ public sealed class LoginCommandTests : LoginScene
             await BrowseAsync(Login),
             StringComparison.Ordinal
         );
+    }
+
+    [Fact]
+    public async Task Rules_match_claims_within_objects()
+    {
+        await AddPeopleAsync();
+        await AdminAsync("auth rule add path --provider corp --claim access.shop.roles=ops --role reader");
+        await AdminAsync("auth rule add member --provider corp --claim urn:roles=ops --role reader");
+        await AdminAsync("auth rule add denied --provider corp --claim urn:roles=boss --role administrator");
+        await AdminAsync("auth rule add hidden --provider corp --claim a.b=inner --role administrator");
+        Provider.User["access"] = JsonNode.Parse("""{"shop": {"roles": ["ops"]}}""");
+        Provider.User["urn:roles"] = JsonNode.Parse("""{"ops": {"1": "example.com"}, "boss": false}""");
+        Provider.User["a.b"] = "own";
+        Provider.User["a"] = JsonNode.Parse("""{"b": "inner"}""");
+
+        Assert.Contains("(reader)", await BrowseAsync([.. Login, "--rule", "path"]), StringComparison.Ordinal);
+        Assert.Contains("(reader)", await BrowseAsync([.. Login, "--rule", "member"]), StringComparison.Ordinal);
+        Assert.Contains("(operator)", await BrowseAsync(Login), StringComparison.Ordinal);
+        AssertRefused(
+            await RootAsync("auth rule add wide --provider corp --claim address.country=DE --role reader".Split(' ')),
+            "could admit anybody"
+        );
+    }
+
+    [Fact]
+    public async Task A_refusal_names_the_missing_claim_but_not_the_client_secret()
+    {
+        await AddPeopleAsync();
+        Provider.User["error"] = "invalid_token";
+        AssertRefused(await UserAsync([.. Login, "--device"]), "the ID token has no usable claim 'groups', and http");
+
+        Provider.TokenResponse = static request =>
+            new()
+            {
+                ["error"] = "invalid_client",
+                ["error_description"] = $"{request.Headers.Authorization} has {FakeProvider.ClientSecret}",
+            };
+        AssertRefused(await UserAsync([.. Login, "--device"]), "responds: invalid_client Basic *** has ***");
     }
 
     [Fact]

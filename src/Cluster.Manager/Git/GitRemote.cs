@@ -19,6 +19,7 @@ internal sealed class GitRemote(
 {
     private const int MaxErrorLines = 4;
     private const string Head = "HEAD";
+    private const string BranchPrefix = "refs/heads/";
 
     private static readonly string[] Settings =
     [
@@ -51,7 +52,13 @@ internal sealed class GitRemote(
 
     private string RepositoryDirectory => Path.Combine(directory, "repository");
 
-    private string BranchReference => source.Branch.Length == 0 ? Head : $"refs/heads/{source.Branch}";
+    private string BranchReference =>
+        source.Branch switch
+        {
+            "" => Head,
+            _ when source.Branch.StartsWith(BranchPrefix, StringComparison.Ordinal) => source.Branch,
+            _ => BranchPrefix + source.Branch,
+        };
 
     /// <summary>Returns the commit that the source asks for.</summary>
     /// <param name="recent">What a recent poll of this source has found, if any.</param>
@@ -65,7 +72,7 @@ internal sealed class GitRemote(
 
         if (source.Branch.Length > 0)
         {
-            return new(await FindBranchAsync(BranchReference, ct) ?? throw Missing($"branch {source.Branch}"));
+            return new(await FindBranchAsync(BranchReference, ct) ?? throw await MissingBranchAsync(ct));
         }
 
         // Git cannot ask for HEAD without receiving all references, so it is asked only when its branch has moved.
@@ -108,6 +115,14 @@ internal sealed class GitRemote(
     private static bool IsObjectId(string text) => text.Length is 40 or 64 && text.All(char.IsAsciiHexDigitLower);
 
     private GitException Missing(string what) => new($"{source.Url} has no {what}", mayBeTransient: true);
+
+    /// <summary>A tag never stands in for a branch, because other people may be allowed to create it.</summary>
+    private async Task<GitException> MissingBranchAsync(CancellationToken ct)
+    {
+        bool isTag = await FindTagAsync(new(source.Branch), ct) is not null;
+        string advice = isTag ? $": for the tag of that name, give --branch {GitTagPattern.Prefix}{source.Branch}" : "";
+        return Missing($"branch {source.Branch}{advice}");
+    }
 
     private async Task<string?> FindBranchAsync(string reference, CancellationToken ct)
     {

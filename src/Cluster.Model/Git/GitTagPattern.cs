@@ -37,6 +37,12 @@ public sealed partial record GitTagPattern(string Text)
         }
 
         int order = best is null ? 1 : Compare(version, VersionOf(best)!);
+        if (order == 0)
+        {
+            // Build numbers are not part of the version, but +10 is later than +9.
+            order = CompareParts(tag, best!);
+        }
+
         return order == 0 ? string.CompareOrdinal(tag, best) > 0 : order > 0;
     }
 
@@ -94,8 +100,10 @@ public sealed partial record GitTagPattern(string Text)
         return string.CompareOrdinal(Padded(one), Padded(other));
     }
 
-    /// <summary>The numbers have one kind of separator, so 2027-01-08 is a version, and 1.2-1 a pre-release.</summary>
-    [GeneratedRegex(@"^[vV]?(?<numbers>[0-9]+(?:(?<separator>[._-])[0-9]+(?:\k<separator>[0-9]+)*)?)(?<suffix>[^+]*)")]
+    /// <summary>Only dots follow a dot, so 2027-01-08 and 2027-01-08.2 are versions, and 1.2-1 is a pre-release.</summary>
+    [GeneratedRegex(
+        @"^[vV]?(?<numbers>[0-9]+(?:(?<separator>[._-])[0-9]+(?:\k<separator>[0-9]+)*(?:\.[0-9]+)*)?)(?<suffix>[^+]*)"
+    )]
     private static partial Regex VersionForm();
 
     [GeneratedRegex("[0-9]+")]

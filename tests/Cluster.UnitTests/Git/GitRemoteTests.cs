@@ -79,6 +79,9 @@ public sealed class GitRemoteTests : IDisposable
         await server.RunAsync("git tag -d v1.10");
         Assert.Equal(first, await SyncAsync(source));
         Assert.Equal(third, await SyncAsync(source with { Branch = "refs/tags/v2.0-rc1" }));
+        Assert.Equal(third, await SyncAsync(source with { Branch = "refs/heads/v3.0" }));
+        GitException tag = await Assert.ThrowsAsync<GitException>(() => SyncAsync(source with { Branch = "v1.9" }));
+        Assert.EndsWith("give --branch refs/tags/v1.9", tag.Message, StringComparison.Ordinal);
         await server.RunAsync("git tag -d v1.9");
         GitException gone = await Assert.ThrowsAsync<GitException>(() => SyncAsync(source));
         Assert.EndsWith("has no tag with a version that matches v*", gone.Message, StringComparison.Ordinal);

@@ -67,6 +67,8 @@ public sealed class GitSourceValidatorTests
     [InlineData("v*,v*-*", "v2.0.0 v2.1.0-beta v2.1.0-alpha.2", "v2.1.0-beta")]
     [InlineData("k8s/v*", "k8s/v1.9 k8s/v1.10 k8s/v2.0-rc1 v3.0", "k8s/v1.10")]
     [InlineData("release-*", "release-2026-12-31 release-2027-01-08", "release-2027-01-08")]
+    [InlineData("release-*", "release-2027-01-08 release-2027-01-08.2 release-2027-01-07.3", "release-2027-01-08.2")]
+    [InlineData("v*", "v1.0.0+9 v1.0.0+10 v1.0.0 v0.9.0+11", "v1.0.0+10")]
     [InlineData("build*", "build9 build100000000000000000000", "build100000000000000000000")]
     [InlineData("refs/tags/stable", "stable stable2 v1", "stable")]
     [InlineData("refs/tags/v*", "v1-rc1 vnext", null)]

@@ -86,7 +86,7 @@ internal static class CertificateRules
 
         string reason = site.NeedsOrder
             ? $"the order from the ACME server has failed: {site.OrderError}"
-            : $"'cluster secret update {site.Secret} FILE' replaces it";
+            : AdviceOnSecret(site.Secret);
         ProblemSubject subject = new(ProblemSubject.Route, site.Host, site.Host);
         return Symptom
             .Of(ProblemKinds.CertificateNotRenewed, subject, StackMembers.StackOf(service))
@@ -99,6 +99,11 @@ internal static class CertificateRules
                 $"cluster route inspect {service?.Spec.Name ?? site.Host}"
             );
     }
+
+    private static string AdviceOnSecret(string secret) =>
+        secret.EndsWith(Traefik.AcmeFile.SecretSuffix, StringComparison.Ordinal)
+            ? "it is from Traefik, and is renewed only after 'cluster route config --acme letsencrypt'"
+            : $"'cluster secret update {secret} FILE' replaces it";
 
     private static string DescribeEnd(Validity validity, Situation situation)
     {

@@ -133,7 +133,8 @@ internal sealed partial class CertificateManager(
             }
             else if (site.MayOrder || addresses.AllowsRetry(site, time.GetUtcNow()))
             {
-                jobs.Start(site.Host, token => runner.RunAsync(site, view, stopping: ct, token));
+                SitePlan attempt = site with { Addresses = addresses.LastSeen(site.Host) };
+                jobs.Start(site.Host, token => runner.RunAsync(attempt, view, stopping: ct, token));
             }
         }
     }

@@ -27,6 +27,9 @@ internal sealed record SitePlan(string Host, ServiceId Service, SiteValidity? Pr
     /// <summary>When the last of them failed, if the host's DNS addresses may be the cause. Else null.</summary>
     public DateTimeOffset? FailedAt { get; init; }
 
+    /// <summary>See <see cref="Acme.OrderFailure.Addresses"/>.</summary>
+    public string? Addresses { get; init; }
+
     /// <summary>Whether the ACME server has asked to wait.</summary>
     public bool IsServerWaiting { get; init; }
 

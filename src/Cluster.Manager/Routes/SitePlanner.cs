@@ -200,6 +200,7 @@ internal sealed class SitePlanner(
             MayOrder = deciding?.IsWaiting(_setup, now) != true,
             Failures = last?.Setup == _setup ? last.Count : 0,
             FailedAt = DnsSolvers.AreNeeded(site.Host, _settings) ? null : last?.At,
+            Addresses = last?.Addresses,
             IsServerWaiting = deciding?.IsServerWaiting(now) == true,
             Error = deciding?.Describe() ?? "",
         };

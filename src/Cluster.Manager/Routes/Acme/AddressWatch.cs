@@ -4,8 +4,8 @@ using System.Net.Sockets;
 namespace Cluster.Manager.Routes.Acme;
 
 /// <summary>
-/// Shortens the back-off of a host whose DNS addresses have changed, as they do when a site moves to the cluster. Nothing
-/// is stored: a new leader starts from the addresses that it sees first. Only the certificate loop uses it.
+/// Shortens the back-off of a host whose DNS addresses have changed, as they do when a site moves to the cluster. A new
+/// leader starts from the addresses that are stored with the last failure. Only the certificate loop uses it.
 /// </summary>
 /// <param name="resolveAsync">Looks up the addresses of a name.</param>
 internal sealed class AddressWatch(Func<string, CancellationToken, Task<IPAddress[]>> resolveAsync)
@@ -46,7 +46,7 @@ internal sealed class AddressWatch(Func<string, CancellationToken, Task<IPAddres
 
         foreach (SitePlan site in failing)
         {
-            _hosts.TryAdd(site.Host, new Watched());
+            _hosts.TryAdd(site.Host, new Watched(site.Addresses));
             _hosts[site.Host].NoteFailure(site.FailedAt!.Value);
             await _hosts[site.Host].TakeLookupAsync(now);
         }
@@ -64,6 +64,9 @@ internal sealed class AddressWatch(Func<string, CancellationToken, Task<IPAddres
             watched.Lookup = LookUpAsync(host, ct);
         }
     }
+
+    /// <summary>Returns the addresses of a failing host, or null if they are not known yet.</summary>
+    public string? LastSeen(string host) => _hosts.GetValueOrDefault(host)?.LastSeen;
 
     public bool AllowsRetry(SitePlan site, DateTimeOffset now)
     {
@@ -94,9 +97,11 @@ internal sealed class AddressWatch(Func<string, CancellationToken, Task<IPAddres
         }
     }
 
-    private sealed class Watched
+    private sealed class Watched(string? stored)
     {
-        private readonly HashSet<string> _seen = new(StringComparer.Ordinal);
+        private readonly HashSet<string> _seen = new(stored is null ? [] : [stored], StringComparer.Ordinal);
+
+        public string? LastSeen { get; private set; } = stored;
 
         public Task<string?>? Lookup { get; set; }
 
@@ -129,7 +134,8 @@ internal sealed class AddressWatch(Func<string, CancellationToken, Task<IPAddres
             }
 
             Lookup = null;
-            bool isNew = await ended is { } addresses && _seen.Count < MaxAddressSets && _seen.Add(addresses);
+            LastSeen = await ended ?? LastSeen;
+            bool isNew = LastSeen is not null && _seen.Count < MaxAddressSets && _seen.Add(LastSeen);
             if (isNew && _seen.Count > 1)
             {
                 ChangedAt = now;

@@ -28,6 +28,9 @@ internal sealed record OrderFailure(
     /// <summary>A failure that lies further in the future was dated by a wrong clock.</summary>
     private static readonly TimeSpan MaxSkew = TimeSpan.FromHours(1);
 
+    /// <summary>What the host resolved to before the order, as <see cref="AddressWatch"/> writes it. Null if unknown.</summary>
+    public string? Addresses { get; init; }
+
     /// <summary>Returns a digest of the settings and credentials on which orders depend.</summary>
     public static string SetupOf(StoreView view)
     {

@@ -68,7 +68,10 @@ internal sealed partial class OrderRunner(
                 time.GetUtcNow(),
                 wait,
                 message
-            );
+            )
+            {
+                Addresses = site.Addresses,
+            };
             TimeSpan pause = failure.Pause();
             LogNotIssued(site.Host, message, pause);
 

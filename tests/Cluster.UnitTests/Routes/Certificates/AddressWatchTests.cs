@@ -23,6 +23,13 @@ public sealed class AddressWatchTests
         Assert.Empty(await RetriesAsync(static minute => minute % 2 == 0 ? [1, 2] : [2, 1]));
 
     [Fact]
+    public async Task A_new_leader_sees_a_change_from_before_its_time()
+    {
+        Assert.Contains(1, await RetriesAsync(static _ => [2], stored: "1.0.0.0"));
+        Assert.Empty(await RetriesAsync(static _ => [1], stored: "1.0.0.0"));
+    }
+
+    [Fact]
     public async Task The_wait_of_the_server_is_obeyed() =>
         Assert.Empty(await RetriesAsync(static minute => [minute], isServerWaiting: true));
 
@@ -37,14 +44,23 @@ public sealed class AddressWatchTests
     }
 
     /// <summary>Returns the minutes of the early retries in a day.</summary>
-    private static async Task<List<int>> RetriesAsync(Func<int, int[]> addressesAt, bool isServerWaiting = false)
+    private static async Task<List<int>> RetriesAsync(
+        Func<int, int[]> addressesAt,
+        bool isServerWaiting = false,
+        string? stored = null
+    )
     {
         int minute = 0;
         AddressWatch watch = new(
             (_, _) =>
                 Task.FromResult<IPAddress[]>([.. addressesAt(minute).Select(static number => new IPAddress(number))])
         );
-        SitePlan site = new("a.test", default, null) { FailedAt = Start, IsServerWaiting = isServerWaiting };
+        SitePlan site = new("a.test", default, null)
+        {
+            FailedAt = Start,
+            IsServerWaiting = isServerWaiting,
+            Addresses = stored,
+        };
         List<int> retries = [];
         for (; minute < 24 * 60; minute++)
         {

@@ -85,6 +85,28 @@ public sealed class OrderTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_failed_order_is_retried_when_the_addresses_change_during_a_restart()
+    {
+        Server.Faults["new a.test"] = (403, "");
+        await Leader.AddAsync("a.test");
+        await Leader.WaitForErrorAsync("a.test");
+        await AdvanceAsync(hours: -0.25);
+
+        // Only a name that has failed is looked up, so its addresses are stored with its second failure.
+        Server.Faults["new a.test"] = (403, "");
+        Leader.Clock.Ahead = TimeSpan.FromMinutes(15);
+        await Leader.WaitForAsync("a.test", static route =>
+            route.CertificateError.StartsWith("tls-alpn-01", StringComparison.Ordinal)
+        );
+        await AdvanceAsync(hours: 0);
+
+        Leader.Resolve = static _ => [System.Net.IPAddress.Loopback];
+        await Leader.RestartAsync();
+
+        await IssuedAsync("a.test");
+    }
+
+    [Fact]
     public async Task A_wait_for_the_account_applies_to_all_names()
     {
         Server.Faults["account"] = (503, "3600");

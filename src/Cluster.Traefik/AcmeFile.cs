@@ -4,6 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Cluster.Model.Parsing;
 
 namespace Cluster.Traefik;
 
@@ -23,7 +24,7 @@ public sealed class AcmeFile
         AcmeFile file = new();
         try
         {
-            string text = Encoding.UTF8.GetString(content).TrimStart('\uFEFF');
+            string text = TextFileDecoder.DecodeSecret(content);
             IEnumerable<JsonNode?> entries = (JsonNode.Parse(text) as JsonObject ?? []).SelectMany(static resolver =>
                 (resolver.Value as JsonObject)?["Certificates"] as JsonArray ?? []
             );

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using Cluster.Backups.Volumes;
+using Cluster.Model.Parsing;
 using Cluster.Model.Volumes;
 
 namespace Cluster.Backups.Catalog;
@@ -51,15 +52,16 @@ internal sealed class ResticRunner : IDisposable
         _variables["RESTIC_PASSWORD_FILE"] = Path.Combine(_directory, "password");
         if (location.StartsWith(Credential.S3Key.Prefix, StringComparison.Ordinal))
         {
-            UseS3Key(Encoding.UTF8.GetString(credentials[Credential.S3Key]));
+            UseS3Key(TextFileDecoder.DecodeSecret(credentials[Credential.S3Key]));
         }
         else if (location.StartsWith(SftpAddress.Prefix, StringComparison.Ordinal))
         {
             UseSsh(location);
 
-            // ssh rejects a key that lacks the last newline.
-            files["key"] = [.. credentials[Credential.SshKey], (byte)'\n'];
-            files["known_hosts"] = KnownHostsOf(Encoding.UTF8.GetString(credentials[Credential.HostKey]));
+            // ssh rejects a key with DOS line ends, or without the last one.
+            string key = TextFileDecoder.DecodeSecret(credentials[Credential.SshKey]);
+            files["key"] = Encoding.UTF8.GetBytes(key.ReplaceLineEndings("\n").Trim() + "\n");
+            files["known_hosts"] = KnownHostsOf(TextFileDecoder.DecodeSecret(credentials[Credential.HostKey]));
         }
         else if (!location.StartsWith('/'))
         {
@@ -209,7 +211,7 @@ internal sealed class ResticRunner : IDisposable
     /// <summary>Without a key, restic would ask the metadata service of the machine's cloud for one.</summary>
     private void UseS3Key(string text)
     {
-        if (text.Trim().Split(':', 2) is not [{ Length: > 0 } id, { Length: > 0 } key])
+        if (text.Split(':', 2, StringSplitOptions.TrimEntries) is not [{ Length: > 0 } id, { Length: > 0 } key])
         {
             throw new CliException($"{Credential.S3Key.Flags} must contain ACCESS_KEY:SECRET_KEY");
         }

@@ -1,5 +1,5 @@
-using System.Text;
 using System.Text.RegularExpressions;
+using Cluster.Model.Parsing;
 
 namespace Cluster.Backups.Catalog;
 
@@ -36,32 +36,21 @@ internal sealed partial class ResticSettings
     public static ResticSettings Parse(byte[] content)
     {
         ResticSettings settings = new();
-        string[] lines = Encoding.UTF8.GetString(content).TrimStart('\uFEFF').Split('\n');
-        foreach ((int index, string line) in lines.Select(static line => line.Trim()).Index())
+        foreach (SettingLine line in SettingLine.Parse(TextFileDecoder.DecodeSecret(content)))
         {
-            if (line is not ("" or ['#', ..]))
-            {
-                settings.Add(line, $"{Credential.Settings.Flags}, line {index + 1}");
-            }
+            settings.Add(line);
         }
 
         return settings;
     }
 
-    private void Add(string line, string place)
+    private void Add(SettingLine line)
     {
-        if (Assignment().Match(line) is not { Success: true } match)
-        {
-            throw new CliException($"{place}: expected NAME=VALUE");
-        }
+        string place = $"{Credential.Settings.Flags}, line {line.Number}";
+        string name = line.Name;
 
-        string name = match.Groups["name"].Value;
-        string value = match.Groups["value"].Value;
-        if (value is ['"', .., '"'] or ['\'', .., '\''])
-        {
-            value = value[1..^1];
-        }
-
+        // No setting of restic contains this, so it begins a comment also without quotes.
+        string value = line.Value.Split(" #")[0].TrimEnd();
         if (
             AllowedVariables.Contains(name, StringComparer.Ordinal)
             || name.StartsWith(RolePrefix, StringComparison.Ordinal)
@@ -73,6 +62,11 @@ internal sealed partial class ResticSettings
         {
             Options[name] = value;
         }
+        else if (value.TrimEnd('=').Length == 0)
+        {
+            // What looks like a name may be a token in Base64, with its padding.
+            throw new CliException($"{place}: expected NAME=VALUE");
+        }
         else
         {
             throw new CliException(
@@ -81,12 +75,6 @@ internal sealed partial class ResticSettings
             );
         }
     }
-
-    [GeneratedRegex(
-        @"\A(export +)?(?<name>[A-Za-z0-9_.-]+)=(?<value>[^\0]*)\z",
-        RegexOptions.ExplicitCapture | RegexOptions.NonBacktracking
-    )]
-    private static partial Regex Assignment();
 
     /// <summary>restic splits the argument of <c>--option</c> at commas, so a value with one could add any other option.</summary>
     [GeneratedRegex(

@@ -45,7 +45,7 @@ internal sealed class BackupListCommand : CliCommand
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
-        BackupCatalog catalog = flags.GetValue(_from) switch
+        BackupCatalog catalog = S3Address.WithoutLogin(flags.GetValue(_from)) switch
         {
             null => await ReadScheduledAsync(flags, daemon, ct),
             { } address when _credentials.FindSecret(flags) is null => await ReadHereAsync(flags, address, ct),

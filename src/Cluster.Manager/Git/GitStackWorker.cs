@@ -1,10 +1,10 @@
-using System.Text;
 using Cluster.Api.Roles;
 using Cluster.Control.Git;
 using Cluster.Manager.EventLoop;
 using Cluster.Manager.Scopes;
 using Cluster.Model.Git;
 using Cluster.Model.Objects;
+using Cluster.Model.Parsing;
 using Cluster.Model.States;
 using Cluster.Model.Time;
 using Cluster.Store;
@@ -239,7 +239,7 @@ internal sealed partial class GitStackWorker(
 
         SecretRecord secret = control.Committed.Current.FindSecretByName(SecretKind.Secret, source.Secret)
             ?? throw new GitException($"no such secret: {source.Secret} (--git-secret)", mayBeTransient: true);
-        return Encoding.UTF8.GetString(secret.Content.AsSpan());
+        return TextFileDecoder.DecodeSecret(secret.Content.AsSpan());
     }
 
     private async Task SubmitAsync(Action<WorkingTransaction> command, CancellationToken ct)

@@ -1,7 +1,7 @@
-using System.Text;
 using Cluster.Manager.Api;
 using Cluster.Manager.EventLoop;
 using Cluster.Model.Objects;
+using Cluster.Model.Parsing;
 using Cluster.Model.States;
 using Cluster.Store;
 using Grpc.Core;
@@ -57,7 +57,7 @@ internal sealed class GitWebhooks(ManagerEventLoop control, GitSyncRunner runner
         }
 
         SecretRecord? secret = view.FindSecretByName(SecretKind.Secret, name);
-        return secret is null ? "" : Encoding.UTF8.GetString(secret.Content.AsSpan());
+        return secret is null ? "" : TextFileDecoder.DecodeSecret(secret.Content.AsSpan());
     }
 
     private Task<V1.PollGitResponse> PollAsync(StackId stack, CancellationToken ct)

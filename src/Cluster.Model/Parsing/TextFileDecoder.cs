@@ -42,6 +42,13 @@ public static class TextFileDecoder
         TryDecode(content, out string? text, out int line) ? text : ClusterError.Invalid($"{name}, line {line}: {Advice}");
 
     /// <summary>
+    /// Decodes a secret that was made from a user's file. Content that is not text is read as UTF-8, and left for the
+    /// caller's own check to refuse.
+    /// </summary>
+    public static string DecodeSecret(ReadOnlySpan<byte> content) =>
+        TryDecode(content, out string? text, out _) ? text : Encoding.UTF8.GetString(content);
+
+    /// <summary>
     /// Splits text at the line endings of any operating system. Other line separator characters are kept as content.
     /// </summary>
     public static string[] Lines(string text) =>

@@ -28,7 +28,10 @@ internal sealed class FollowedShop(Lab lab, ShopRepository repository)
     public async Task CreateSecretsAsync(CancellationToken ct)
     {
         (await RunAsync(["secret", "create", KeySecret, $"{repository.Location}/client"], ct)).OrThrow();
-        (await lab.ClusterWithInputAsync(_manager, WebhookKey, ["secret", "create", WebhookSecret, "-"], ct)).OrThrow();
+        string fromWindows = $"\uFEFF{WebhookKey}\r\n";
+        (
+            await lab.ClusterWithInputAsync(_manager, fromWindows, ["secret", "create", WebhookSecret, "-"], ct)
+        ).OrThrow();
     }
 
     public Task<CommandResult> FollowAsync(string branch, string[] more, CancellationToken ct) =>

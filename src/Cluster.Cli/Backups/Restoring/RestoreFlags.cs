@@ -1,5 +1,6 @@
 using Cluster.Api.V1;
 using Cluster.Backups.Restoring;
+using Cluster.Backups.Volumes;
 
 namespace Cluster.Cli.Backups.Restoring;
 
@@ -68,7 +69,7 @@ internal sealed class RestoreFlags
         CancellationToken ct
     )
     {
-        if (flags.GetValue(_from) is not { } address)
+        if (S3Address.WithoutLogin(flags.GetValue(_from)) is not { } address)
         {
             return FindGiven(flags, Options) is { } idle
                 ? throw new CliException($"{idle.Name} requires --from")

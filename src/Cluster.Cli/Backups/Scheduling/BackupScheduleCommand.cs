@@ -65,7 +65,7 @@ internal sealed class BackupScheduleCommand : CliCommand
 
         ServiceSpec? present = BackupLabels.FindScheduledJob(state.Services)?.Spec;
         BackupSchedule? before = present is null ? null : BackupSchedule.Of(present);
-        string address = flags.GetValue(_address)
+        string address = S3Address.WithoutLogin(flags.GetValue(_address))
             ?? before?.Repository.Address
             ?? throw new CliException("--to is missing: it names the repository, such as s3:https://SERVER/BUCKET");
         Dictionary<Credential, byte[]> given = await _credentials.ReadGivenAsync(Context, flags, address, ct);

@@ -32,7 +32,7 @@ internal sealed class RepositoryFlags
 
     public IEnumerable<Option> Options => [_address, .. _credentials.Options, _image];
 
-    public string? AddressOf(ParseResult flags) => flags.GetValue(_address);
+    public string? AddressOf(ParseResult flags) => S3Address.WithoutLogin(flags.GetValue(_address));
 
     /// <param name="context">Reads the files.</param>
     /// <param name="flags">The command line.</param>

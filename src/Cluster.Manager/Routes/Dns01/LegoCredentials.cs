@@ -65,19 +65,10 @@ internal sealed class LegoCredentials
 
         string[] allowed = [.. documented.Where(static name => !NamesFile(name)), "LEGO_DISABLE_CNAME_SUPPORT"];
         LegoCredentials credentials = new();
-        foreach ((int index, string line) in TextFileDecoder.Lines(text).Select(static line => line.Trim()).Index())
+        foreach ((int number, string name, string value) in SettingLine.Parse(text))
         {
-            if (line is "" or ['#', ..])
-            {
-                continue;
-            }
-
-            string place = $"secret {secret.Name}, line {index + 1}";
-            string assignment = line.StartsWith("export ", StringComparison.Ordinal) ? line["export ".Length..] : line;
-            if (
-                line.Contains('\0', StringComparison.Ordinal)
-                || assignment.Split('=', 2, StringSplitOptions.TrimEntries) is not [var name, var value]
-            )
+            string place = $"secret {secret.Name}, line {number}";
+            if (name.Length == 0)
             {
                 throw new AcmeException($"{place}: expected NAME=VALUE");
             }
@@ -90,7 +81,7 @@ internal sealed class LegoCredentials
                 throw new AcmeException($"{place}: {cause}; use {string.Join(", ", allowed)}");
             }
 
-            credentials._variables[name] = value is ['"', .., '"'] or ['\'', .., '\''] ? value[1..^1] : value;
+            credentials._variables[name] = value;
         }
 
         return credentials;

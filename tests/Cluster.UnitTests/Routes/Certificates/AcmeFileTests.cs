@@ -62,6 +62,13 @@ public sealed class AcmeFileTests
     }
 
     [Fact]
+    public void Reads_a_file_that_PowerShell_has_saved()
+    {
+        string text = "\uFEFF" + FileOf("a.test", TestCertificates.SelfSigned("a.test", Start));
+        Assert.Equal("a.test", Assert.Single(AcmeFile.Parse(Encoding.Unicode.GetBytes(text)).UsableAt(Start)).Name);
+    }
+
+    [Fact]
     public void An_import_divides_many_certificates_among_secrets()
     {
         string pem = TestCertificates.SelfSigned("a.test", Start) + new string('\n', 10_000);

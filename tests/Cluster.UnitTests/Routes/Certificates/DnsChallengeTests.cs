@@ -52,7 +52,7 @@ public sealed class DnsChallengeTests : IAsyncLifetime
         await UseAsync(
             "httpreq",
             "right",
-            $"\uFEFF# DNS\r\n{login}export HTTPREQ_PASSWORD='{LoopbackPebble.Password}'\r\n"
+            $"\uFEFF# DNS\r\n{login}export HTTPREQ_PASSWORD='{LoopbackPebble.Password}' # new\r\n"
         );
 
         await AssertWildcardAsync("x.d.test");

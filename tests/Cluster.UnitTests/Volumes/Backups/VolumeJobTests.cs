@@ -178,6 +178,38 @@ public sealed class VolumeJobTests : IDisposable
         Assert.Equal("repository ssh-ed25519 A\nrepository ecdsa-sha2 B\nrepository ssh-rsa C\n", result.OrFail());
     }
 
+    [Fact]
+    public async Task Reads_keys_as_Windows_saves_them()
+    {
+        _sandbox.Fake("ssh", "exit 1");
+        _sandbox.Write("run/secrets/s3-key", "\uFEFFid: key\r\n");
+        _sandbox.Write("run/secrets/ssh-key", "\uFEFFone\r\ntwo\r\n");
+        _sandbox.Write("run/secrets/ssh-host-key", "\uFEFFssh-ed25519 A\r\n");
+        BackupRepository bucket = JobSandbox.Repository with { Address = "s3:http://127.0.0.1/b", S3Secret = "key" };
+        BackupRepository server = JobSandbox.Repository with
+        {
+            Address = "sftp:backup@127.0.0.1:/srv",
+            SshKeySecret = "key",
+            HostKeySecret = "host",
+        };
+        async Task<string> ListAsync(BackupRepository repository) =>
+            (await _sandbox.RunAsync(repository.EngineJob("job", BackupActions.List, [], [], TimeSpan.Zero))).OrFail();
+
+        FakeRestic("echo \"<$AWS_ACCESS_KEY_ID|$AWS_SECRET_ACCESS_KEY>\"");
+        Assert.Equal("<id|key>\n", await ListAsync(bucket));
+        FakeRestic("cd ${RESTIC_PASSWORD_FILE%/*}; cat known_hosts key");
+        Assert.Equal("repository ssh-ed25519 A\none\ntwo\n", await ListAsync(server));
+    }
+
+    [Theory]
+    [InlineData("s3:https://id:secret@s3.test/b", "s3:https://s3.test/b")]
+    [InlineData("s3:http://id:se/cr+et@s3.test:9000/b", "s3:http://s3.test:9000/b")]
+    [InlineData("s3:http://minio:9000/b/me@home", "s3:http://minio:9000/b/me@home")]
+    [InlineData("s3:http://[fd00::1]/b/me@home", "s3:http://[fd00::1]/b/me@home")]
+    [InlineData("sftp://me@nas//srv", "sftp://me@nas//srv")]
+    public void Drops_a_key_from_the_address(string given, string kept) =>
+        Assert.Equal(kept, S3Address.WithoutLogin(given));
+
     [Theory]
     [InlineData("      --sparse   restore files as sparse", true)]
     [InlineData("      --verify", false)]
@@ -241,7 +273,7 @@ public sealed class VolumeJobTests : IDisposable
     {
         _sandbox.Write(
             "run/secrets/restic-env",
-            "# OSS\r\nexport AWS_DEFAULT_REGION='oss-eu'\r\n\r\ns3.bucket-lookup=dns"
+            "# OSS\r\nexport AWS_DEFAULT_REGION='oss-eu'\r\n\r\ns3.bucket-lookup = dns # for OSS"
         );
         FakeRestic("echo $AWS_DEFAULT_REGION");
 
@@ -259,6 +291,7 @@ public sealed class VolumeJobTests : IDisposable
     [InlineData("sftp.command=hidden", "sftp.command is not allowed")]
     [InlineData("s3.region=a,sftp.command=hidden", "one word")]
     [InlineData("hidden", "line 2: expected NAME=VALUE")]
+    [InlineData("hidden==", "line 2: expected NAME=VALUE")]
     public async Task Does_not_start_restic_with_a_setting_that_is_not_allowed(string line, string reason)
     {
         _sandbox.Write("run/secrets/restic-env", $"GOGC=20\n{line}\n");

@@ -145,10 +145,12 @@ internal static class StackEditor
             $"service {build.Service} has no image, and the editor cannot build one: set an image, or use {Advice}")];
         foreach (ServiceSpec service in file.Stack!.Services)
         {
+            string remedy = TraefikService.ConfiguresRoutes(service)
+                ? $"the editor does not copy Traefik's files, so give them as configs, or use {Advice}"
+                : "use a volume, a config, or an absolute path on the nodes";
             refusals.AddRange(service.Container.Mounts
                 .Where(static mount => mount.Source.StartsWith(Root, StringComparison.Ordinal))
-                .Select(mount => $"service {service.Name} mounts a relative path at {mount.Target}: "
-                    + "use a volume, a config, or an absolute path on the nodes"));
+                .Select(mount => $"service {service.Name} mounts a relative path at {mount.Target}: {remedy}"));
         }
 
         return refusals;

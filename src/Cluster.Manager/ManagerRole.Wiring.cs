@@ -133,7 +133,7 @@ public sealed partial class ManagerRole
             options.CheckRegistryAsync, options.NodeId, options.AdvertiseAddress, ids, _serviceCounts, options.TimeProvider)
         {
             Reports = _reports, VolumeReports = volumeData.Reports, RegistryLookup = registries, UseLogins = options.UseLogins,
-            Operations = _operations,
+            Operations = _operations, ImagePorts = new(options.FindExposedPortsAsync, options.TimeProvider),
         };
         NodeLogs nodeLogs = new(broker, _control.Committed, _channels, options.NodeId);
         ExecService exec = new(nodeExec, _control.Committed, authorizer, audit, options.Loggers.CreateLogger<ExecService>());

@@ -107,7 +107,7 @@ internal sealed class TraefikBackends(
         route = route with
         {
             Servers = backend.ExternalHosts.IsEmpty ? null : new(backend.ExternalHosts, skipsVerification),
-            Port = TraefikService.ParsePort(backend.Service.Labels.Get(TraefikService.ExposeLabel)) ?? 0,
+            Port = TraefikContainerPort.Of(backend.Service) ?? 0,
             Timeout = entry.ListOf("transport.respondingtimeouts.writetimeout").Append(limit ?? "").Min(ParseTimeout),
         };
 

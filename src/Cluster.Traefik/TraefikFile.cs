@@ -12,7 +12,7 @@ public sealed record TraefikFile(string Text)
     /// <summary>Why the file cannot be used, or null.</summary>
     public string? Problem { get; init; }
 
-    /// <summary>Whether <see cref="TraefikMounts"/> made it. Routes may then show its settings, even if it is a secret.</summary>
+    /// <summary>Whether <see cref="TraefikMounts"/> made it. It may then have routers and middlewares, even if it is a secret.</summary>
     public bool IsFromMount { get; init; }
 
     /// <summary>Returns <c>yaml</c>, <c>toml</c>, or an empty string.</summary>

@@ -114,14 +114,14 @@ internal sealed class TraefikFileProvider
         }
 
         Certificates.AddRange(TraefikCertificate.ReadAll(file, files));
+        if (files.IsSecret(path))
+        {
+            files.SecretValues.AddRange(file.Settings.SelectMany(TraefikCredentials.Of));
+        }
+
         HashSet<TraefikObject> own = [];
         foreach ((string key, string value) in file.Settings)
         {
-            if (key.Contains(".basicauth.users", StringComparison.OrdinalIgnoreCase) && files.IsSecret(path))
-            {
-                files.SecretUsers.AddRange([value, .. TraefikLabels.ListOf(value)]);
-            }
-
             string section = SectionOf(key);
             if (
                 key.Split('.', 4) is not [_, _, var escaped, .. var rest]

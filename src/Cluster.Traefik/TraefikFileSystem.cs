@@ -9,8 +9,8 @@ internal sealed class TraefikFileSystem(ContainerSpec container, TraefikFileLook
     /// <summary>The official image has no configuration file.</summary>
     public bool HasOfficialImage => new TraefikImage(container.Image) is { IsOfficial: true, IsNamedTraefik: true };
 
-    /// <summary>The users, with their hashes, that were read from secrets.</summary>
-    public List<string> SecretUsers { get; } = [];
+    /// <summary>The users and other credentials that were read from secrets.</summary>
+    public List<string> SecretValues { get; } = [];
 
     private IEnumerable<SecretReference> References => container.Secrets.Where(static file => !file.IsVariable);
 
@@ -46,7 +46,7 @@ internal sealed class TraefikFileSystem(ContainerSpec container, TraefikFileLook
             ?? new("")
             {
                 Problem = IsInMount(path)
-                    ? "it is in a volume, or in a bind mount that the deployment could not read"
+                    ? "it is in a volume, or in a bind mount that was not copied"
                     : "it is not a config of the service",
             };
     }
@@ -78,7 +78,7 @@ internal sealed class TraefikFileSystem(ContainerSpec container, TraefikFileLook
 
         if (IsSecret(path))
         {
-            SecretUsers.AddRange(users);
+            SecretValues.AddRange(users);
         }
 
         return users;

@@ -67,7 +67,8 @@ internal sealed class TraefikInstance
             Remedy =
                 (
                     isExtended
-                        ? "give it plain YAML or TOML files, as configs or as bind mounts that 'stack deploy' can read, or "
+                        ? "give it plain YAML or TOML files as configs, or as bind mounts that 'cluster stack deploy' can read "
+                            + "(the dashboard and 'cluster import' copy none); or "
                         : ""
                 )
                 + $"move its access rules and redirects into arguments or labels, then give {Name} the service label "
@@ -114,6 +115,11 @@ internal sealed class TraefikInstance
 
     /// <summary>What to do about <see cref="Problem"/>. It is long, so it is not repeated for each router.</summary>
     public string? Remedy { get; }
+
+    /// <summary>Whether it merges the repeated slashes of paths, which some applications need and others cannot bear.</summary>
+    public bool MergesSlashes =>
+        Version.SanitizesPaths
+        && EntryPoints.Published.All(static one => one.Entry.ListOf("http.sanitizepath").All(TraefikLabels.IsTrue));
 
     private bool MayHaveWebPort => EntryPoints.HasWebPort || EntryPoints.HasUnknownPorts;
 

@@ -54,11 +54,17 @@ internal sealed class TraefikLabels
     public List<string> Unknown { get; } = [];
 
     /// <summary>Whether they tell Traefik where to connect. Its Swarm provider drops services that do not.</summary>
-    public bool HasPort => this["http.services"].Values.Concat(this["tcp.services"].Values)
-        .Any(static service => (service["loadbalancer.server.port"] ?? service["loadbalancer.server.url"]) is not null);
+    public bool HasPort => this["http.services"].Values.Concat(this["tcp.services"].Values).Any(NamesPort);
+
+    /// <summary>Whether an HTTP router may need a port that no label gives.</summary>
+    public bool LacksPort => IsEnabled != false && this["http.routers"].Count > 0
+        && (this["http.services"].Count == 0 || !this["http.services"].Values.All(NamesPort));
 
     /// <summary>Whether Traefik adds a router with its default rule.</summary>
     public bool NeedsDefaultRouter => this["http.routers"].Count == 0 && this["http.services"].Count == 1 && HasPort;
+
+    private static bool NamesPort(TraefikObject service) =>
+        (service["loadbalancer.server.port"] ?? service["loadbalancer.server.url"]) is not null;
 
     /// <param name="section">Such as <c>http.routers</c>.</param>
     public SortedDictionary<string, TraefikObject> this[string section]

@@ -89,7 +89,7 @@ public sealed partial class TraefikMounts(
 
         foreach (string path in PossibleUserFiles(provider, sites))
         {
-            TakeSecret(path, PasswordHash().IsMatch);
+            TakeSecret(path, TraefikCredentials.HasPasswordHash);
         }
     }
 
@@ -141,11 +141,7 @@ public sealed partial class TraefikMounts(
         if (content is { IsOk: true, Value: { } bytes })
         {
             string text = Encoding.UTF8.GetString(bytes);
-            Add(
-                path,
-                PasswordHash().IsMatch(text) || Credential().IsMatch(text) ? SecretKind.Secret : SecretKind.Config,
-                bytes
-            );
+            Add(path, TraefikCredentials.MayBeIn(text) ? SecretKind.Secret : SecretKind.Config, bytes);
             return true;
         }
 
@@ -255,15 +251,6 @@ public sealed partial class TraefikMounts(
     }
 
     private string TargetOf(Mount mount) => _original.Resolve("/" + mount.Target);
-
-    [GeneratedRegex(@"\$(?:apr1|2[aby])\$|\{SHA\}")]
-    private static partial Regex PasswordHash();
-
-    [GeneratedRegex(
-        """PRIVATE KEY|users["']?\s*[:=]|(?:password|secret|token|key|authorization|hmacEncoded)["']?\s*[:=]|://[^/\s]+@""",
-        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant
-    )]
-    private static partial Regex Credential();
 
     [GeneratedRegex("pass|user|auth|cred", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex UserFileName();

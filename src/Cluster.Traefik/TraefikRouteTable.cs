@@ -28,6 +28,12 @@ public static class TraefikRouteTable
             ? new([.. services.Select(static service => service.Spec)], isExtended, files)
             : null;
         RouteTable table = RouteTable.Of(services, (spec, remarks) => traefik?.Read(spec, remarks) ?? []);
-        return table with { EntryPoints = traefik?.Trust ?? [], SecretUsers = [.. traefik?.SecretUsers ?? []] };
+        ValueList<string> secrets = [.. traefik?.SecretValues ?? []];
+        return table with
+        {
+            EntryPoints = traefik?.Trust ?? [],
+            SecretValues = secrets,
+            Notes = [.. table.Notes.Select(note => note with { Text = RouteSecrets.HideInText(note.Text, secrets) })],
+        };
     }
 }

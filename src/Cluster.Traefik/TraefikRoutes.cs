@@ -32,7 +32,7 @@ internal sealed class TraefikRoutes
 
     public ValueList<Model.Routes.Edge.EntryPointTrust> Trust => TraefikTrust.Of(_instances);
 
-    public IEnumerable<string> SecretUsers => _instances.SelectMany(static traefik => traefik.Files?.SecretUsers ?? []).Distinct();
+    public IEnumerable<string> SecretValues => _instances.SelectMany(static traefik => traefik.Files?.SecretValues ?? []).Distinct();
 
     /// <param name="notes">Receives a sentence for each label that has no effect, or closes a route.</param>
     public List<RouteSpec> Read(ServiceSpec spec, List<string> notes)
@@ -40,8 +40,9 @@ internal sealed class TraefikRoutes
         if (!_services.TryGetValue(spec, out var own)) return [];
         notes.AddRange(own.Notes);
         TraefikInstance[] inFront = TraefikInstance.InFrontOf(spec, _instances);
+        bool mergesSlashes = _isExtended && inFront.All(static traefik => traefik.MergesSlashes);
         return [.. own.Routes.SelectMany(route => _resolver.Resolve(route, notes))
-            .Select(route => TraefikCertificate.Apply(route, inFront)).Distinct()];
+            .Select(route => TraefikCertificate.Apply(route with { MergesSlashes = mergesSlashes && !route.IsStream }, inFront)).Distinct()];
     }
 
     /// <summary>Reads the routers behind one Traefik. They can use the middlewares of every service that it sees.</summary>

@@ -15,30 +15,12 @@ public static class TraefikService
     /// <summary>Keeps the public TCP ports of a stopped Traefik, as <c>80:8000,443:8443</c>.</summary>
     public const string PortsLabel = "cluster.traefik.ports";
 
-    /// <summary>Keeps the lowest TCP port of a Compose file's <c>expose</c>, for routers without a port label.</summary>
-    public const string ExposeLabel = "cluster.traefik.expose";
+    /// <summary>Takes the place of the published port in <see cref="PortsLabel"/> for a private port 80 or 443.</summary>
+    private const string Private = "private:";
 
     /// <summary>An entry point's redirect, for requests that no other route takes.</summary>
     public static readonly RouteSpec FallbackRedirect =
         new() { Host = RouteSpec.AnyHost, Port = RouteSpec.HttpPort, Tls = RouteTls.Off, Redirect = RouteSpec.ToHttps, Priority = 1 };
-
-    /// <summary>Adds <see cref="ExposeLabel"/> to a service that needs it.</summary>
-    public static ServiceSpec WithExposedPorts(ServiceSpec service, IEnumerable<string> exposed)
-    {
-        TraefikLabels[] labels = [new(service.Labels), new(service.Container.Labels)];
-        if (!labels.Any(static one => one["http.routers"].Count > 0 && !one.HasPort))
-        {
-            return service;
-        }
-
-        int? lowest = exposed
-            .Where(static text => !text.EndsWith("/udp", StringComparison.OrdinalIgnoreCase))
-            .Min(static text => ParsePort(text.Split('/', '-')[0]));
-        return lowest is null ? service : service with { Labels = service.Labels.With(ExposeLabel, $"{lowest}") };
-    }
-
-    internal static int? ParsePort(string? text) =>
-        ushort.TryParse(text, CultureInfo.InvariantCulture, out ushort port) && port > 0 ? port : null;
 
     /// <summary>Returns whether the service runs Traefik and publishes port 80 or 443.</summary>
     public static bool IsTraefik(ServiceSpec service) => service.Ports.Any(IsWebPort) && RunsTraefik(service.Container);
@@ -61,7 +43,9 @@ public static class TraefikService
     /// <summary>Returns the service without tasks and ports. Its arguments and labels still apply to routes.</summary>
     public static ServiceSpec Stop(ServiceSpec service)
     {
-        string ports = string.Join(',', PublicPortsOf(service).Select(static port => $"{port.Published}:{port.Target}"));
+        IEnumerable<string> restricted = service.Ports
+            .Where(static port => port.Restriction is not null && IsWebPort(port)).Select(static port => $"{Private}{port.TargetPort}");
+        string ports = string.Join(',', PublicPortsOf(service).Select(static port => $"{port.Published}:{port.Target}").Union(restricted));
         return service with
         {
             Labels = service.Labels.With(PortsLabel, ports),
@@ -76,6 +60,12 @@ public static class TraefikService
     /// <summary>Routes answer on all addresses, so they cannot take the place of a Traefik on 127.0.0.1 or on private ports.</summary>
     public static bool IsReplaceable(ServiceSpec service) =>
         IsTraefik(service) && service.Ports.Where(IsWebPort).Any(static port => port.IsPublic);
+
+    /// <summary>Returns whether the service is stopped, and had port 80 or 443 only as a private port.</summary>
+    public static bool WasPrivate(ServiceSpec service) =>
+        IsStopped(service)
+        && service.Labels.Get(PortsLabel)!.Contains(Private, StringComparison.Ordinal)
+        && !PublicPortsOf(service).Exists(static port => port.Published is RouteSpec.HttpPort or RouteSpec.HttpsPort);
 
     /// <summary>Stops the named services, and drops the dependencies on them.</summary>
     public static StackSpec WithStopped(StackSpec stack, HashSet<string> idle)

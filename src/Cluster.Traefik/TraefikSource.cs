@@ -60,14 +60,21 @@ internal sealed record TraefikSource(ServiceSpec Service, TraefikLabels Labels, 
                 source.AddDefaultRules(traefik);
             }
 
+            bool needsOwnPort = traefik.AppliesDefaults && !isOfService;
+            string? portProblem = needsOwnPort ? TraefikContainerPort.FindProblem(service) : null;
             source = source with
             {
                 Unserved = source.FindWhyUnserved(traefik),
                 Problem = isAdmitted is null
                     ? $"the constraints of service {traefik.Name} are not supported"
-                    : traefik.Problem ?? labels.Problem,
+                    : traefik.Problem ?? labels.Problem ?? portProblem,
             };
             notes.AddRange(source.Describe());
+            if (needsOwnPort && source.Unserved is null && TraefikContainerPort.FindGuess(service) is { } guess)
+            {
+                notes.Add(guess);
+            }
+
             if (labels.IsEnabled == true || provider.ExposesByDefault)
             {
                 sources.Add(source);
@@ -130,7 +137,7 @@ internal sealed record TraefikSource(ServiceSpec Service, TraefikLabels Labels, 
         }
 
         bool needsPort = traefik.AppliesDefaults && Provider.ReadsServices && Labels["http.routers"].Count > 0;
-        if (needsPort && !Labels.HasPort && Service.Labels.Get(TraefikService.ExposeLabel) is null)
+        if (needsPort && !Labels.HasPort && Service.Labels.Get(TraefikContainerPort.ExposeLabel) is null)
         {
             return "its routers are not served, as under Traefik: it needs the label traefik.http.services.NAME.loadbalancer.server.port";
         }

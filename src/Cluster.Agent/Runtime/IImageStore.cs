@@ -48,6 +48,9 @@ public interface IImageStore
     /// </summary>
     Task<ValueList<ImagePlatform>> PlatformsAsync(string reference, CancellationToken ct);
 
+    /// <summary>Returns the ports that an image exposes, wherever the image is; null if it cannot be read.</summary>
+    Task<string[]?> FindExposedPortsAsync(string reference, CancellationToken ct);
+
     Task<IReadOnlyList<ImageInfo>> ListAsync(CancellationToken ct);
 
     /// <summary>

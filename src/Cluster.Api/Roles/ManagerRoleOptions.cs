@@ -81,6 +81,10 @@ public sealed record ManagerRoleOptions
     public Func<string, CancellationToken, Task<ValueList<ImagePlatform>>> FindPlatformsAsync { get; init; } =
         static (_, _) => Task.FromResult<ValueList<ImagePlatform>>([]);
 
+    /// <summary>Returns the ports that an image exposes, such as <c>80/tcp</c>; null if the image cannot be read.</summary>
+    public Func<string, CancellationToken, Task<string[]?>> FindExposedPortsAsync { get; init; } =
+        static (_, _) => Task.FromResult<string[]?>(null);
+
     /// <summary>
     /// Checks a registry's settings against the registry. Returns the error, or null if it accepts them.
     /// </summary>

@@ -36,7 +36,6 @@ internal static class TraefikStacks
         {
             if (hasOldManager) CheckReplaceable(traefik);
             if (!isRequested && !IsReplaceable(traefik)) continue;
-            CheckNotPrivate(traefik);
             idle.Add(traefik.Name);
             await context.Error.WriteLineAsync(readsLabels
                 ? $"note: service {traefik.Name} gets no tasks, because the cluster reads Traefik's labels itself"
@@ -82,15 +81,6 @@ internal static class TraefikStacks
             throw new CliException(
                 $"service {traefik.Name} publishes port {local.PublishedPort} on 127.0.0.1 only, but managers of version "
                 + $"{LabelsOnlyVersion} would serve its sites on all addresses: upgrade all managers first");
-    }
-
-    /// <summary>Routes from labels take only the public entry points, so such a Traefik would leave no site behind.</summary>
-    internal static void CheckNotPrivate(ServiceSpec traefik)
-    {
-        if (!IsReplaceable(traefik) && traefik.Ports.FirstOrDefault(static port => port.Restriction is not null && IsWebPort(port)) is { } port)
-            throw new CliException(
-                $"--stop-traefik: port {port.PublishedPort} of service {traefik.Name} is private, and routes from labels are public: "
-                + "keep Traefik, or give its sites x-cluster-routes with address= and remove it");
     }
 
     internal static string ExplainNoTraefik(StackSpec stack)

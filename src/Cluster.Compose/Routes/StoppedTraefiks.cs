@@ -19,9 +19,7 @@ public static class StoppedTraefiks
         IEnumerable<ComposeProblem> warnings = file.Warnings;
         foreach (ServiceSpec traefik in file.Stack!.Services.Where(HasBindMounts))
         {
-            TraefikMounts mounts = new(traefik, file.Sources, stack.Secrets, static (path, content, variables) =>
-                TraefikFileParser.Parse(path, content, variables)
-            );
+            TraefikMounts mounts = new(traefik, file.Sources, stack.Secrets, Parse);
             mounts.Read(stack.Services.Concat(others));
             stack = stack with
             {
@@ -41,6 +39,35 @@ public static class StoppedTraefiks
             Warnings = [.. warnings],
         };
     }
+
+    /// <summary>Returns the first path on the host that a deployment would read for a service, or null if it needs none.</summary>
+    /// <param name="service">Any service.</param>
+    /// <param name="declared">The configs and secrets of its stack.</param>
+    /// <param name="sites">Services whose labels may name Traefik's files.</param>
+    public static string? FindNeededPath(
+        ServiceSpec service,
+        ValueList<SecretSpec> declared,
+        IEnumerable<ServiceSpec> sites
+    )
+    {
+        string? first = null;
+        if (HasBindMounts(service))
+        {
+            new TraefikMounts(service, new(Note<byte[]>, Note<string[]>), declared, Parse).Read(sites);
+        }
+
+        return first;
+
+        T? Note<T>(string path)
+            where T : class
+        {
+            first ??= path;
+            return null;
+        }
+    }
+
+    private static TraefikFile Parse(string path, byte[] content, ValueList<string> variables) =>
+        TraefikFileParser.Parse(path, content, variables);
 
     private static void Describe(ServiceSpec traefik, TraefikMounts mounts, Action<string> report)
     {

@@ -32,7 +32,7 @@ internal sealed class ServiceSection(
         service = DeploySection.Read(map, service, names);
         service = ServiceNetworks.DropImpossibleAddresses(service, map["networks"]);
         service = service with { Placement = service.Placement with { Constraints = service.Placement.Constraints.Select(Scoped).ToValueList() } };
-        service = TraefikService.WithExposedPorts(service, map["expose"].Texts());
+        service = TraefikContainerPort.WithExposed(service, map["expose"].Texts());
         others.Read(name, map["container_name"], map["links"]);
         ServiceKeys.ReadWithoutEffect(map);
         map.Done(ServiceKeys.Refused, ServiceKeys.Idle);

@@ -91,15 +91,26 @@ internal sealed class ImagePuller(
     public async Task<ValueList<ImagePlatform>> PlatformsAsync(ImageReference image, CancellationToken ct)
     {
         (IImageSource source, _, byte[] content) = await FindAsync(image, ct);
-        return await ImagePlatforms.ReadAsync(content, async digest =>
-        {
-            await using Stream blob = await source.BlobAsync(image, digest, offset: 0, ct);
-            byte[] buffer = new byte[ImageReader.MaxDocumentBytes];
-            byte[] config = buffer[..await blob.ReadAtLeastAsync(buffer, buffer.Length, throwOnEndOfStream: false, ct)];
-            return BlobDigest.Of(config) == digest
-                ? config
-                : throw new ImageFormatException($"{source.NameFor(image)} sent content that does not match {digest}");
-        });
+        return await ImagePlatforms.ReadAsync(content, digest => ReadConfigAsync(source, image, digest, ct));
+    }
+
+    /// <summary>Returns the ports that the image exposes, without pulling it.</summary>
+    public async Task<string[]> ExposedPortsAsync(ImageReference image, CancellationToken ct)
+    {
+        (IImageSource source, DescriptorDocument target, byte[] content) = await FindAsync(image, ct);
+        ImageReference exact = Exactly(image, target);
+        return await ImagePorts.ReadAsync(
+            content, async digest => (await source.ManifestAsync(exact, digest, ct)).Content, digest => ReadConfigAsync(source, exact, digest, ct));
+    }
+
+    private static async Task<byte[]> ReadConfigAsync(IImageSource source, ImageReference image, string digest, CancellationToken ct)
+    {
+        await using Stream blob = await source.BlobAsync(image, digest, offset: 0, ct);
+        byte[] buffer = new byte[ImageReader.MaxDocumentBytes];
+        byte[] config = buffer[..await blob.ReadAtLeastAsync(buffer, buffer.Length, throwOnEndOfStream: false, ct)];
+        return BlobDigest.Of(config) == digest
+            ? config
+            : throw new ImageFormatException($"{source.NameFor(image)} sent content that does not match {digest}");
     }
 
     private async Task<string> TakeAsync(

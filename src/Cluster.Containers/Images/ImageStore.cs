@@ -126,6 +126,25 @@ internal sealed partial class ImageStore(
         Task<byte[]> ReadAsync(string digest) => blobs.ReadAsync(digest, ImageReader.MaxDocumentBytes, ct);
     }
 
+    public async Task<string[]?> FindExposedPortsAsync(string reference, CancellationToken ct)
+    {
+        try
+        {
+            ImageReference image = Parse(reference);
+            return await TargetAsync(image, ct) is { } target
+                ? await ImagePorts.ReadAsync(await ReadAsync(target), ReadAsync, ReadAsync)
+                : await puller.ExposedPortsAsync(image, ct);
+        }
+        catch (Exception e) when (
+            e is RuntimeException or ImageFormatException or RegistryException or RpcException or IOException or HttpRequestException)
+        {
+            ct.ThrowIfCancellationRequested();
+            return null;
+        }
+
+        Task<byte[]> ReadAsync(string digest) => blobs.ReadAsync(digest, ImageReader.MaxDocumentBytes, ct);
+    }
+
     public async Task<IReadOnlyList<ImageInfo>> ListAsync(CancellationToken ct)
     {
         try

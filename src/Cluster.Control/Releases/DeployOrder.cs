@@ -41,6 +41,14 @@ public sealed record DeployOrder(StackSpec Spec, RequestId Request)
 
     private Result<StackDeployment> Deploy(WorkingTransaction transaction, IIdSource ids)
     {
+        if (Spec.Services.FirstOrDefault(TraefikService.WasPrivate) is { } inner)
+        {
+            return ClusterError.FailedPrecondition(
+                $"service {inner.Name} was not stopped, because its ports are private and routes from labels are public: "
+                    + "keep Traefik, or give its sites x-cluster-routes with address= and remove it"
+            );
+        }
+
         // The nodes need Traefik's ports once they read its labels.
         bool readsLabels = RouteCommands.SettingsOf(transaction).ReadsTraefikLabels;
         string[] replaced =

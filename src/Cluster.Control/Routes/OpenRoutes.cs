@@ -74,8 +74,13 @@ public static class OpenRoutes
     private static bool Meet(RouteSpec one, RouteSpec other) =>
         one.TcpPort > 0 ? one.TcpPort == other.TcpPort : one.Overlaps(other);
 
-    private static bool Outranks(RouteSpec closed, RouteSpec open) =>
-        closed is { Condition: "", Path: "" or "/" } && closed.Priority > open.Priority && closed.Overlaps(open);
+    private static bool Outranks(RouteSpec closed, RouteSpec open)
+    {
+        // Refusing the closed router of one host would leave its requests to the wildcard, which it is to keep them from.
+        bool isNarrower = open.Host.StartsWith('*') && closed.Host != open.Host && closed.Host != RouteSpec.AnyHost;
+        bool takesAllPaths = closed is { Condition: "", Path: "" or "/" };
+        return !isNarrower && takesAllPaths && closed.Priority > open.Priority && closed.Overlaps(open);
+    }
 
     private static bool IsStoppedTraefik(ServiceRecord service) =>
         !service.Removing && TraefikService.IsStopped(service.Spec);

@@ -129,6 +129,7 @@ internal static class TraefikChecks
                 route with
                 {
                     Timeout = default,
+                    MergesSlashes = false,
                     Certificate = "",
                     Key = "",
                     CertificateDomains = [],

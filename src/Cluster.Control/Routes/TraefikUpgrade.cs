@@ -64,7 +64,7 @@ public static class TraefikUpgrade
         return coversPorts && old.ReachesTasks() && old.Condition == route.Condition;
     }
 
-    /// <summary>Every route gets Traefik's timeout, which is not worth a note for each.</summary>
+    /// <summary>Every route gets Traefik's timeout and handling of slashes, which is not worth a note for each.</summary>
     private static ILookup<(string Service, string Address), RouteSpec> RoutesUnder(
         StoreView view,
         RouteSettings settings
@@ -77,6 +77,6 @@ public static class TraefikUpgrade
             )
             .ToLookup(
                 static one => (one.Name, RouteSyntax.AddressOf(one.Route)),
-                static one => one.Route with { Timeout = default }
+                static one => one.Route with { Timeout = default, MergesSlashes = false }
             );
 }

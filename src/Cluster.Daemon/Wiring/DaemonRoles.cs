@@ -83,6 +83,7 @@ internal sealed class DaemonRoles(
                 FindOwnImageAsync = (name, token) => Cluster.Agent.Images.ImageServices.FindOwnAsync(engine.Images, name, token),
                 ImageServices = ImageServices,
                 FindPlatformsAsync = FindPlatformsAsync,
+                FindExposedPortsAsync = engine.Images.FindExposedPortsAsync,
                 CheckImageAccessAsync = engine.CheckImageAccessAsync,
                 CheckRegistryAsync = CheckRegistryAsync,
                 UseLogins = RequestLogins.Use,

@@ -1,5 +1,6 @@
 using Cluster.Client.Images;
 using Cluster.Client.Routes;
+using Cluster.Compose.Routes;
 using Cluster.Import.Data;
 using Cluster.Import.Progress;
 using Cluster.Import.Source;
@@ -61,6 +62,7 @@ internal sealed class ImportPlanner(ImportSession session, SourceState source, T
             );
             plans.Add(plan);
             CheckVolumeCounts(plan, plans);
+            CheckTraefikFiles(plan, stacks);
             await CheckAsync(plan, ct);
             await session.PrintAsync($"import {plan.Record.Name}", plan.Findings.Lines);
         }
@@ -77,6 +79,25 @@ internal sealed class ImportPlanner(ImportSession session, SourceState source, T
             ? plans
             : throw new CliException($"the plan has obstacles, so it was not started. The first: {obstacle}");
     }
+
+    /// <summary>The managers would close the sites of a stopped Traefik whose files they lack.</summary>
+    /// <param name="plan">Gets the obstacles.</param>
+    /// <param name="stacks">All that are imported, still with their bind mounts.</param>
+    private static void CheckTraefikFiles(ImportPlan plan, List<TranslatedStack> stacks) =>
+        plan.Findings.Obstacles.AddRange(
+            from stack in stacks
+            where plan.Stacks.Any(own => own.Spec.Name == stack.Spec.Name)
+            from service in stack.Spec.Services
+            let path = StoppedTraefiks.FindNeededPath(
+                service,
+                [.. stack.Files.Select(static file => file.Spec)],
+                stacks.SelectMany(static one => one.Spec.Services)
+            )
+            where path is not null
+            select $"service {service.Name}: the import does not copy Traefik's bind-mounted files, such as {path}, so its "
+                + "sites would close: import it with 'cluster route config --traefik-labels=false' and switch afterwards, "
+                + "or deploy its stack with 'cluster stack deploy' where the files are"
+        );
 
     /// <summary>The scheduler finds only the volumes that a node reports.</summary>
     private void CheckVolumeCounts(ImportPlan plan, List<ImportPlan> plans)

@@ -49,7 +49,7 @@ internal sealed class ComposeService(StackBuilder stack, JsonObject[] project, D
             Ports = [.. spec.Ports.Select(networking.PortOf)],
             DependsOn = [.. DependenciesOf(first)],
         };
-        return TraefikService.WithExposedPorts(
+        return TraefikContainerPort.WithExposed(
             service,
             first.ObjectAt("Config.ExposedPorts").Select(static port => port.Key)
         );

@@ -45,7 +45,8 @@ internal sealed partial class ControlService
     {
         if (request.Spec is null) throw Replies.Refused(ErrorKind.Invalid, "spec: missing");
         RequestId requestId = ReadRequestId(request.RequestId);
-        Model.Specs.ServiceSpec spec = request.Spec.ToModel();
+        Model.Specs.ServiceSpec spec =
+            await ImagePorts.CompleteAsync(control.Committed.Current, request.Spec.ToModel(), isDryRun: false, context.CancellationToken);
         ServiceRecord service = (await control.SubmitAsync(
             ActorOf(context), requestId, ServiceCommands.CreateRequest,
             Create, context.CancellationToken))
@@ -77,6 +78,7 @@ internal sealed partial class ControlService
             spec = spec with { Container = spec.Container with { Readiness = readiness } };
         if (before is not null && !request.RemoveMemberSettings) spec = spec.KeepingMemberSettings(before);
         if (before is not null && !request.KnowsPortRestrictions) spec = ListenChecks.KeepRestrictions(spec, before);
+        spec = await ImagePorts.CompleteAsync(control.Committed.Current, spec, isDryRun: false, context.CancellationToken);
         ServiceRecord service = (await control.SubmitAsync(
             ActorOf(context), requestId, ServiceCommands.UpdateRequest,
             tx => new ServiceOrders(tx, NotesOf(request.ClientNotes), ids).Update(id, request.Version, spec, request.ReleaseVolumes),

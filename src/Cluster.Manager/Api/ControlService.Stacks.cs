@@ -30,7 +30,8 @@ internal sealed partial class ControlService
             throw Replies.Refused(ErrorKind.Invalid, "snapshot and take_snapshot: give only one of them");
         CancellationToken ct = context.CancellationToken;
         OperationCaller caller = OperationCaller.Of(context, isSync ? Model.Git.GitSync.Actor : ActorOf(context));
-        DeployOrder order = new(request.Spec.ToModel(), default) { Prunes = request.Prune };
+        Model.Specs.StackSpec spec = await ImagePorts.CompleteAsync(control.Committed.Current, request.Spec.ToModel(), request.DryRun, ct);
+        DeployOrder order = new(spec, default) { Prunes = request.Prune };
         if (request.DryRun) return await PlanAsync(order, request.TakeSnapshot, caller, ct);
         order = order with
         {

@@ -33,6 +33,8 @@ internal sealed partial class ControlService(
     private const int MaxListedNetworks = 1_000;
     private const int MaxListedSecrets = 1_000;
 
+    public required Cluster.Manager.Routes.ImagePortFinder ImagePorts { private get; init; }
+
     public override Task<GetClusterResponse> GetCluster(GetClusterRequest request, ServerCallContext context) =>
         ReadAsync(context, view => new GetClusterResponse { Cluster = ClusterOf(view).ToPublicProto() });
 

@@ -66,7 +66,7 @@ internal static class FieldTable
             ["Route"] = new(
                 "host path match tcp_port port tls scheme strip prefix redirect redirect_from permanent "
                     + "request_headers response_headers timeout_ticks max_body_bytes users allow deny sticky_cookie "
-                    + "certificate key proxy_protocol certificate_domains middlewares closed closed_only_for_older address",
+                    + "certificate key proxy_protocol certificate_domains middlewares closed closed_only_for_older address merges_slashes",
                 denied: "priority condition servers"
             ),
             ["RouteMiddleware"] = new(

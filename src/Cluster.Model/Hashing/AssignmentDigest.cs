@@ -208,6 +208,7 @@ public static class AssignmentDigest
             hash.Add(RouteSyntax.FormatWithoutSteps(route));
             hash.Add((long)route.Priority);
             hash.Add(route.IsClosed);
+            if (route.MergesSlashes) hash.Add("merges slashes");
             foreach (RouteMiddleware middleware in route.Middlewares)
             {
                 // The text does not show where one middleware ends.

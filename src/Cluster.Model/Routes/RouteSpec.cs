@@ -110,6 +110,9 @@ public sealed record RouteSpec
     /// </summary>
     public bool IsClosed { get; init; }
 
+    /// <summary>Whether repeated slashes in the path become one, as under the Traefik of a router.</summary>
+    public bool MergesSlashes { get; init; }
+
     public bool NeedsThirdLevel => !Middlewares.IsEmpty || !CertificateDomains.IsEmpty || Condition.Length > 0 || Servers is not null;
 
     /// <summary>Whether managers of level 3 would refuse the route in a spec, or drop a part of it.</summary>

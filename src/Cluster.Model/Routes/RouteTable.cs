@@ -51,21 +51,8 @@ public sealed record RouteTable(ValueList<ServiceRoutes> Services, ValueList<Rou
     /// <summary>The peers that Traefik's entry points trust, at most one entry for each port.</summary>
     public ValueList<Edge.EntryPointTrust> EntryPoints { get; init; } = [];
 
-    /// <summary>The users of routes that come from secrets, and so must not be shown.</summary>
-    internal ValueList<string> SecretUsers { get; init; } = [];
-
-    /// <summary>Returns a route of this table as readers may see it.</summary>
-    public RouteSpec WithoutSecrets(RouteSpec route)
-    {
-        return route with
-        {
-            Users = Hide(route.Users),
-            Middlewares =
-                [.. route.Middlewares.Select(step => step is Middlewares.BasicAuth login ? login with { Users = Hide(login.Users) } : step)],
-        };
-
-        ValueList<string> Hide(ValueList<string> users) => [.. users.Select(user => SecretUsers.Contains(user) ? "***:***" : user)];
-    }
+    /// <summary>The users and other credentials of routes that come from secrets. See <see cref="RouteSecrets"/>.</summary>
+    internal ValueList<string> SecretValues { get; init; } = [];
 
     /// <summary>Whether a service can have routes, which is cheaper to find out than the routes.</summary>
     public static bool MayHaveRoutes(ServiceSpec spec, bool readsLabels) =>

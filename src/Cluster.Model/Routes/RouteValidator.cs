@@ -28,9 +28,9 @@ public static class RouteValidator
         {
             RouteSpec route = spec.Routes[i];
             if (Validate(route) is { } error) return error;
-            if (route.Priority != 0 || route.IsClosed)
+            if (route.Priority != 0 || route.IsClosed || route.MergesSlashes)
             {
-                return Refuse(route, "priority and closed are set by the cluster alone. "
+                return Refuse(route, "priority, closed and merges_slashes are set by the cluster alone. "
                     + "If the route has options that your 'cluster' program does not know, upgrade that program");
             }
 

@@ -306,13 +306,15 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
             });
         }
 
-        // A client that calls an address names no server.
-        string name = context.ClientHelloInfo.ServerName is { Length: > 0 } given
-            ? AsInRoutes(given)
+        // A client that calls an address names no server. Behind NAT, that address is not the local one.
+        bool isNamed = !string.IsNullOrEmpty(context.ClientHelloInfo.ServerName);
+        string name = isNamed
+            ? AsInRoutes(context.ClientHelloInfo.ServerName)
             : RequestHandler.Unmapped(((IPEndPoint)context.Connection.LocalEndPoint!).Address).ToString();
         return new(new SslServerAuthenticationOptions
         {
             ServerCertificateContext = _secrets.For(name, _map.Of(name, context.Connection.Features))
+                ?? (isNamed ? null : _secrets.For(name, _map.OfAddresses(context.Connection.Features)))
                 ?? throw RefuseHandshake(context.Connection, name),
             EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
         });

@@ -37,6 +37,8 @@ internal static class RequestTarget
         if (isAmbiguous)
             target = string.Concat(
                 string.Join('/', normal.Split('/').Select(Uri.EscapeDataString)), target.AsSpan(path.Length));
+        else if (route is { Spec.MergesSlashes: true })
+            target = string.Concat(MergeSlashes(path.ToString()), target.AsSpan(path.Length));
         return route;
     }
 
@@ -65,8 +67,13 @@ internal static class RequestTarget
     {
         string path = PathOf(target).ToString();
         string query = target[path.Length..];
+        return new Uri("http://site" + MergeSlashes(path)).AbsolutePath + query;
+    }
+
+    private static string MergeSlashes(string path)
+    {
         while (path.Contains("//", StringComparison.Ordinal)) path = path.Replace("//", "/", StringComparison.Ordinal);
-        return new Uri("http://site" + path).AbsolutePath + query;
+        return path;
     }
 
     public static ReadOnlySpan<char> PathOf(string target) =>

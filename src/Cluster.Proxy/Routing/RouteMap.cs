@@ -11,7 +11,7 @@ internal sealed class RouteMap
 
     /// <summary>For each host, in order of precedence: its own routes, and those of wildcards that cover it.</summary>
     private readonly Dictionary<string, LiveRoute[]>.AlternateLookup<ReadOnlySpan<char>> _byHost, _byParent;
-    private readonly LiveRoute[] _ofAnyHost;
+    private readonly LiveRoute[] _ofAnyHost, _ofAddresses;
     private readonly bool _hasPrivate;
 
     public RouteMap(IReadOnlyList<LiveRoute> routes)
@@ -31,6 +31,7 @@ internal sealed class RouteMap
         (_byHost, _byParent) =
             (byHost.GetAlternateLookup<ReadOnlySpan<char>>(), byParent.GetAlternateLookup<ReadOnlySpan<char>>());
         _ofAnyHost = Ranked(RouteSpec.AnyHost);
+        _ofAddresses = [.. hosts.Where(static host => System.Net.IPAddress.IsValid(host.Key)).SelectMany(static host => host)];
         _hasPrivate = routes.Any(static route => route.Spec.Address is not null);
         HasPassthrough = routes.Any(static route => route.Spec.Tls == RouteTls.Passthrough);
 
@@ -44,6 +45,9 @@ internal sealed class RouteMap
 
     /// <summary>Returns the routes of the host that exist for a connection.</summary>
     public LiveRoute[] Of(ReadOnlySpan<char> host, IFeatureCollection connection) => _hasPrivate ? Reached(Of(host), connection) : Of(host);
+
+    /// <summary>Returns the routes whose host is an IP address, and that exist for a connection.</summary>
+    public LiveRoute[] OfAddresses(IFeatureCollection connection) => Reached(_ofAddresses, connection);
 
     /// <summary>Returns the TCP route of a connection. Where it exists, a private one comes first.</summary>
     public LiveRoute? OfTcpPort(int port, IFeatureCollection connection) =>

@@ -20,6 +20,7 @@ public sealed class TraefikGuardTests(RouteLabFixture fixture, ITestOutputHelper
             ports: ["80:8000", "443:8443"]
             command:
               - --providers.swarm.constraints=!Label(`zone`, `inner`)
+              - --providers.docker
               - --entrypoints.plain.address=:8000
               - --entrypoints.plain.http.redirections.entrypoint.to=:443
               - --entrypoints.public.address=:8443
@@ -64,6 +65,9 @@ public sealed class TraefikGuardTests(RouteLabFixture fixture, ITestOutputHelper
             image: lab/web:1
             deploy:
               labels: [traefik.enable=true, zone=inner, "traefik.http.routers.inner.rule=Host(`inner.test`)"]
+          exposing:
+            image: traefik-site:1
+            labels: [traefik.enable=true, "traefik.http.routers.exposing.rule=Host(`exposing.test`)"]
         """;
 
     private readonly string _mounted = Directory.CreateTempSubdirectory("traefik-").FullName;
@@ -86,6 +90,12 @@ public sealed class TraefikGuardTests(RouteLabFixture fixture, ITestOutputHelper
     {
         string proxy = Proxy.Replace("MOUNTED", _mounted, StringComparison.Ordinal);
         await WriteLoginAsync("ann", ct);
+        await File.WriteAllTextAsync(
+            Path.Combine(_mounted, "Dockerfile"),
+            "FROM lab/web:1\nENV PORT=3000\nEXPOSE 9000 3000",
+            ct
+        );
+        (await lab.ClusterAsync(["image", "build", "-q", "-t", "traefik-site:1", _mounted], ct)).OrThrow();
         string[] deploy = ["stack", "deploy", "--resolve-image", "never", "-c", "-"];
         (await lab.ClusterWithInputAsync("m1", Sites, [.. deploy, "sites"], ct)).OrThrow();
         (await lab.ClusterWithInputAsync("m1", proxy, [.. deploy, "--stop-traefik", "proxy"], ct)).OrThrow();
@@ -101,6 +111,8 @@ public sealed class TraefikGuardTests(RouteLabFixture fixture, ITestOutputHelper
             Convert.ToBase64String("ann:password"u8)
         );
         await ann.GetsAsync($"https://{Page}", ["200 ready"], ct);
+
+        await ann.GetsAsync("https://exposing.test/cgi-bin/ready.cgi", ["200 ready"], ct);
 
         CommandResult removal = await lab.ClusterAsync(["stack", "rm", "proxy"], ct);
         Assert.Contains("which would be served without it", removal.Errors, StringComparison.Ordinal);

@@ -18,6 +18,8 @@ public sealed class InMemoryImageStore(params string[] references) : IImageStore
 
     public Task<ValueList<ImagePlatform>> PlatformsAsync(string reference, CancellationToken ct) => Task.FromResult<ValueList<ImagePlatform>>([]);
 
+    public Task<string[]?> FindExposedPortsAsync(string reference, CancellationToken ct) => Task.FromResult<string[]?>([]);
+
     public Task<IReadOnlyList<ImageInfo>> ListAsync(CancellationToken ct)
     {
         lock (_references) return Task.FromResult<IReadOnlyList<ImageInfo>>([.. _references.Select(Describe)]);

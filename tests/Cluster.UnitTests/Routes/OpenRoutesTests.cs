@@ -77,6 +77,58 @@ public sealed class OpenRoutesTests
         Assert.Equal(refusal is null ? 0 : 1, _scene.Service("traefik").Spec.Replicas);
     }
 
+    [Theory]
+    [InlineData("'10.0.0.5:80:80'", true)]
+    [InlineData("'10.0.0.5:80:80', '8080:8080'", true)]
+    [InlineData("'10.0.0.5:80:80', '443:443'", false)]
+    [InlineData("'127.0.0.1:80:80'", false)]
+    public void A_traefik_with_only_private_ports_is_not_stopped(string ports, bool isRefused)
+    {
+        DeployOrder running = _scene.Order(Entry("traefik:v3", $"command: '{TraefikScene.Web}', ports: [{ports}]"));
+        DeployOrder stopping = running with { Spec = TraefikService.WithStopped(running.Spec, ["app_traefik"]) };
+
+        _scene.Control.Change(tx =>
+            Assert.Equal(
+                isRefused ? true : null,
+                stopping.Apply(tx, _scene.Control.Ids).Error?.Message.Contains("are private", StringComparison.Ordinal)
+            )
+        );
+    }
+
+    [Theory]
+    [InlineData("Host(`b.org`) && PathPrefix(`/`)", null, "403")]
+    [InlineData("PathPrefix(`/`)", ErrorReasons.ClosesRoute, "all")]
+    public void A_closed_router_keeps_its_host_from_a_catch_all_but_cannot_replace_it(
+        string rule,
+        string? refusal,
+        string expected
+    )
+    {
+        TraefikScene scene = new();
+        scene.Deploy(
+            TraefikScene.Door(TraefikScene.Web),
+            TraefikCluster.Service(
+                "all",
+                TraefikScene.Port,
+                "http.routers.a.rule=PathPrefix(`/`)",
+                "http.routers.a.priority=1"
+            )
+        );
+        ServiceSpec site = TraefikCluster.Service(
+            "site",
+            "http.services.b.loadbalancer.server.port=80",
+            $"http.routers.b.rule={rule}",
+            "http.routers.b.middlewares=missing"
+        );
+
+        scene.Control.Change(tx =>
+            Assert.Equal(refusal, new ServiceOrders(tx, Labels.Empty, scene.Control.Ids).Create(site).Error?.Reason)
+        );
+
+        Assert.Equal(expected, scene.Cluster.Visit("http://b.org"));
+        Assert.Equal("all", scene.Cluster.Visit("http://c.org"));
+    }
+
     [Fact]
     public void No_client_closes_a_route_but_it_can_be_protected_or_removed()
     {

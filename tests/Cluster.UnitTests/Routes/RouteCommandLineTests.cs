@@ -39,17 +39,6 @@ public sealed class RouteCommandLineTests
         Assert.Contains("port 80 on 127.0.0.1 only", refusal.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void A_traefik_with_only_private_ports_is_not_stopped()
-    {
-        ServiceSpec traefik = Web with { Container = Web.Container with { Image = "traefik:v3" } };
-        PortSpec web = new(PortProtocol.Tcp, 80, 80, PublishMode.Ingress);
-        PortSpec inner = Cluster.Model.Parsing.PortSyntax.Restrict(web, "10.0.0.5", []).Value;
-        TraefikStacks.CheckNotPrivate(traefik with { Ports = [web] });
-        CliException refusal = Assert.Throws<CliException>(() => TraefikStacks.CheckNotPrivate(traefik with { Ports = [inner] }));
-        Assert.Contains("port 80 of service", refusal.Message, StringComparison.Ordinal);
-    }
-
     private static ServiceSpec Update(ServiceSpec spec, params string[] arguments)
     {
         RouteFlags flags = new(isUpdate: true);

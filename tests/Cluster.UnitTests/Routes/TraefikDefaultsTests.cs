@@ -95,6 +95,20 @@ public sealed class TraefikDefaultsTests
         Assert.Equal(expected, _scene.Cluster.Visit("http://a.org"));
     }
 
+    [Theory]
+    [InlineData("traefik", "", true)]
+    [InlineData("traefik:v3.3", "", true)]
+    [InlineData("traefik:2.11.24", "", true)]
+    [InlineData("traefik:v3.3.5", "", false)]
+    [InlineData("traefik:v2.10", "", false)]
+    [InlineData("example/door:9", "", false)]
+    [InlineData("traefik:v3", " --entrypoints.web.http.sanitizePath=false", false)]
+    public void Slashes_are_merged_if_that_traefik_merges_them(string image, string arguments, bool expected)
+    {
+        _scene.Deploy(Door(Web + arguments).WithImage(image), Site(Port));
+        Assert.Equal(expected, _scene.RoutesOf("site").Single().MergesSlashes);
+    }
+
     [Fact]
     public void Routes_get_the_port_host_header_timeout_and_wildcards()
     {
@@ -104,7 +118,7 @@ public sealed class TraefikDefaultsTests
         );
         _scene.Deploy(
             Door(Web + " --entrypoints.websecure.http.tls.domains[0].main=*.b.org"),
-            TraefikService.WithExposedPorts(site, ["53/udp", "9000", "3000-3005"])
+            TraefikContainerPort.WithExposed(site, ["53/udp", "9000", "3000-3005"])
         );
         RouteSpec route = _scene.RoutesOf("site").Single();
         Assert.Equal((3000, TimeSpan.FromDays(1)), (route.Port, route.Timeout));

@@ -64,6 +64,53 @@ public sealed class TraefikMountTests : IDisposable
     }
 
     [Theory]
+    [InlineData("", "headers: {customRequestHeaders: {X-Upstream: Bearer hush-hush}}", "X-Upstream:***")]
+    [InlineData("", "headers: {customResponseHeaders: {X-Token: hush}}", "X-Token:***")]
+    [InlineData("", "forwardAuth: {address: 'https://sso.org/check?token=hush'}", "sso.org/check?***")]
+    [InlineData(" && Header(`X-Caller`, `hush`)", "compress: {}", "if=***")]
+    [InlineData(" && Query(`caller`, `hush`)", "compress: {}", "if=***")]
+    public void Routes_do_not_show_the_credentials_of_a_file(string matcher, string middleware, string expected)
+    {
+        Write(
+            "conf/a.yml",
+            $$"""
+            http:
+              routers: {b: {rule: "Host(`b.org`){{matcher}}", middlewares: [m], service: site@swarm} }
+              middlewares: {m: { {{middleware}} } }
+            """
+        );
+
+        RouteTable table = Switch(Read("./conf:/rules", Rules)).Table;
+
+        RouteSpec[] routes = [.. table.Services.SelectMany(static one => one.Routes)];
+        string shown = string.Concat(routes.Select(table.WithoutSecrets).Select(RouteSyntax.Format));
+        Assert.Contains("hush", string.Concat(routes.Select(RouteSyntax.Format)), StringComparison.Ordinal);
+        Assert.Contains(expected, shown, StringComparison.Ordinal);
+        Assert.DoesNotContain("hush", shown + string.Concat(table.Notes), StringComparison.Ordinal);
+        Assert.Equal(SecretKind.Secret, Assert.Single(_scene.State.Secrets).Kind);
+    }
+
+    [Theory]
+    [InlineData("/rules", "/srv/mounted")]
+    [InlineData("/etc/traefik/traefik.yml", "/srv/mounted")]
+    [InlineData("/htpasswd", "/srv/mounted")]
+    [InlineData("/letsencrypt", null)]
+    public void An_import_learns_which_mount_it_would_have_to_copy(string target, string? expected)
+    {
+        ServiceSpec door = TraefikScene.Door(Rules);
+        Mount mount = new()
+        {
+            Type = MountType.Bind,
+            Source = "/srv/mounted",
+            Target = target,
+        };
+        door = door with { Container = door.Container with { Mounts = [mount] } };
+
+        Assert.Equal(expected, StoppedTraefiks.FindNeededPath(TraefikService.Stop(door), [], []));
+        Assert.Null(StoppedTraefiks.FindNeededPath(door, [], []));
+    }
+
+    [Theory]
     [InlineData("./missing:/rules", Rules)]
     [InlineData("./conf:/rules, ./missing:/rules/more", Rules)]
     [InlineData("./conf:/rules, ./missing.yml:/rules/b.yml", Rules)]

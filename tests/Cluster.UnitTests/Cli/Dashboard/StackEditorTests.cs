@@ -120,6 +120,7 @@ public sealed class StackEditorTests : IAsyncLifetime
 
     [Theory]
     [InlineData(Web + "    volumes: ['./data:/data']\n", "mounts a relative path at /data")]
+    [InlineData(Web + "    command: [--providers.swarm]\n    volumes: ['./a:/etc/traefik']\n", "does not copy Traefik's files")]
     [InlineData(Web + "    volumes: ['../data:/data']\n", "mounts a relative path at /data")]
     [InlineData(Web + "    env_file: web.env\n", "no such file ./web.env")]
     [InlineData("services: {web: {build: .}}", "the editor cannot build one")]

@@ -31,7 +31,8 @@ internal sealed class Comparison(List<Exchange> exchanges, List<ReportedRouter> 
         .SelectMany(static router => router.Error ?? [])
         .Any(static error => error.Contains("plugin", StringComparison.Ordinal));
 
-    public (Verdict Verdict, string Details) Judge()
+    /// <param name="isWhole">Whether the cluster has accepted all stacks.</param>
+    public (Verdict Verdict, string Details) Judge(bool isWhole)
     {
         SortedSet<string> tolerated = new(StringComparer.Ordinal);
         List<Difference> differences = [];
@@ -56,7 +57,7 @@ internal sealed class Comparison(List<Exchange> exchanges, List<ReportedRouter> 
         int served = exchanges.Count(static exchange => exchange is { Traefik.IsServed: true, IsForTraefik: false });
         Verdict verdict = differences
             .Select(static difference => difference.Verdict)
-            .DefaultIfEmpty(Verdict.Alike)
+            .Append(isWhole ? Verdict.Alike : Verdict.Differs)
             .Max();
         if (served == 0 && verdict != Verdict.MoreOpen)
         {

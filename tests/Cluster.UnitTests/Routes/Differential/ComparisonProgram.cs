@@ -36,9 +36,9 @@ internal static class ComparisonProgram
             Sample sample = new(directory);
             await using StandIns standIns = new(sample, sandbox);
             await standIns.StartAsync();
-            await using RealTraefik traefik = new(sample, sandbox);
             await using MigratedCluster cluster = new(sample, sandbox);
             await cluster.StartAsync();
+            await using RealTraefik traefik = new(sample, sandbox);
             await traefik.WaitUntilConfiguredAsync();
 
             using Visitor visitor = new(sample, traefik);
@@ -48,7 +48,9 @@ internal static class ComparisonProgram
                 exchanges.Add(await visitor.SendToBothAsync(probe));
             }
 
-            return new Comparison(exchanges, traefik.Routers, cluster.Warnings).Judge();
+            return new Comparison(exchanges, traefik.Routers, cluster.Warnings).Judge(
+                isWhole: sample.Refused.Count == 0
+            );
         }
         catch (InvalidDataException e)
         {

@@ -49,6 +49,6 @@ public sealed class ComparisonTests
     {
         ReportedRouter router = new("site@swarm", "Host(`a.test`)", "web", null);
         Exchange exchange = new(new(new("http://a.test/"), "anonymous"), traefik, cluster, router);
-        return new Comparison([exchange], [router], [.. warnings]).Judge().Verdict;
+        return new Comparison([exchange], [router], [.. warnings]).Judge(isWhole: true).Verdict;
     }
 }

@@ -18,12 +18,12 @@ internal sealed class FakeDockerApi(Sample sample)
         string filters = context.Request.Query["filters"].ToString();
         object body = context.Request.Path.Value!.Split('/') switch
         {
-            [.., "services"] => sample.Services.Select(ServiceOf),
+            [.., "services"] => sample.Running.Select(ServiceOf),
             [.., "networks"] => sample.Networks.Select(static name => new { Id = name, Name = name }),
             [.., "tasks"] => sample
                 .Services.Where(service => filters.Contains($"\"{service.Name}\"", StringComparison.Ordinal))
                 .Select(TaskOf),
-            [.., "containers", "json"] => sample.Services.Select(static service => new { Id = service.Name }),
+            [.., "containers", "json"] => sample.Running.Select(static service => new { Id = service.Name }),
             [.., "containers", var id, "json"] => ContainerOf(sample.Services.Single(service => service.Name == id)),
             _ => new { ApiVersion },
         };
@@ -76,6 +76,7 @@ internal sealed class FakeDockerApi(Sample sample)
             NetworkSettings = new
             {
                 Networks = service.Networks.ToDictionary(static network => network.Name, _ => attachment),
+                Ports = Sample.PortsOf(service).ToDictionary(static port => port, static _ => (object?)null),
             },
         };
     }

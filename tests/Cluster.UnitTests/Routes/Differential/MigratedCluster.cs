@@ -3,7 +3,9 @@ using System.Text;
 using Cluster.Compose;
 using Cluster.Compose.Routes;
 using Cluster.Control.Api;
+using Cluster.Control.Releases;
 using Cluster.Control.Routes;
+using Cluster.Manager.Routes;
 using Cluster.Model;
 using Cluster.Model.Addresses;
 using Cluster.Model.Ids;
@@ -44,7 +46,20 @@ internal sealed class MigratedCluster(Sample sample, Sandbox sandbox) : IAsyncDi
         foreach (StackSpec stack in sample.ComposeFiles.Select(WithoutTraefik))
         {
             CreateExternalObjects(stack);
-            Run(t => StackCommands.Deploy(t, stack, prune: false, _scene.Ids));
+            ImagePortFinder images = new(
+                static (_, _) => Task.FromResult<string[]?>([Sample.ImagePort]),
+                TimeProvider.System
+            );
+            StackSpec complete = await images.CompleteAsync(
+                _scene.State,
+                stack,
+                isDryRun: false,
+                CancellationToken.None
+            );
+            if (!Run(t => new DeployOrder(complete, default).Apply(t, _scene.Ids)))
+            {
+                sample.Refused.Add(stack);
+            }
         }
 
         RouteTable table = RouteCommands.TableOf(_scene.State);
@@ -114,15 +129,16 @@ internal sealed class MigratedCluster(Sample sample, Sandbox sandbox) : IAsyncDi
         }
     }
 
-    private void Run<T>(Func<WorkingTransaction, Result<T>> command)
+    private bool Run<T>(Func<WorkingTransaction, Result<T>> command)
     {
         // The scene would keep what a refused command has written.
         if (command(new WorkingTransaction(_scene.State, _scene.Now)).Error is { } error)
         {
             Warnings.Add($"refused: {error.Message}");
-            return;
+            return false;
         }
 
         _scene.Do(command);
+        return true;
     }
 }

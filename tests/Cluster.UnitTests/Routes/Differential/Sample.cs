@@ -14,6 +14,9 @@ internal sealed class Sample
     /// <summary>Every user gets this password, because those of other people's hashes are unknown.</summary>
     public const string Password = "secret";
 
+    /// <summary>Every image exposes it.</summary>
+    public const string ImagePort = "8081/tcp";
+
     private const string Hash = "$apr1$abcdefgh$h9FWgUz3n9YxylKLlR5SQ/";
 
     /// <exception cref="InvalidDataException">A file does not load, or none has a Traefik.</exception>
@@ -43,6 +46,12 @@ internal sealed class Sample
 
     public ServiceSpec Traefik { get; }
 
+    /// <summary>The stacks that the cluster has refused. Traefik does not get them either.</summary>
+    public List<StackSpec> Refused { get; } = [];
+
+    public IEnumerable<ServiceSpec> Running =>
+        Services.Where(service => !Refused.Exists(stack => stack.Services.Any(one => one.Name == service.Name)));
+
     /// <summary>The files in Traefik's container, by their absolute paths.</summary>
     public Dictionary<string, string> Files { get; } = [];
 
@@ -71,6 +80,15 @@ internal sealed class Sample
                 .Labels.Items.Concat(service.Container.Labels.Items)
                 .Select(static label => $"{label.Key}={label.Value}")
         );
+
+    /// <summary>The ports that Docker would list for the service's container.</summary>
+    public static IEnumerable<string> PortsOf(ServiceSpec service) =>
+        service
+            .Ports.Where(static port => port.Protocol == PortProtocol.Tcp)
+            .Select(static port => $"{port.TargetPort}/tcp")
+            .Concat(Find(LabelsOf(service), @"^cluster\.traefik\.expose=(\d+)").Select(static port => $"{port}/tcp"))
+            .Append(ImagePort)
+            .Distinct();
 
     /// <summary>The address of the service's only task.</summary>
     public IPAddress AddressOf(string service) =>

@@ -105,6 +105,18 @@ internal sealed class StandIns(Sample sample, Sandbox sandbox) : IAsyncDisposabl
                 _servers[endpoint] = (service.Name, scheme);
             }
         }
+
+        if (!labels.Contains("server.port=", StringComparison.OrdinalIgnoreCase))
+        {
+            string scheme = Sample.Find(labels, @"\.server\.scheme=(\w+)").FirstOrDefault("http");
+            foreach (string port in Sample.PortsOf(service))
+            {
+                _servers[IPEndPoint.Parse($"{sample.AddressOf(service.Name)}:{port.Split('/')[0]}")] = (
+                    service.Name,
+                    scheme
+                );
+            }
+        }
     }
 
     private void AddServer(string text)

@@ -92,7 +92,7 @@ public sealed class TraefikGuardTests(RouteLabFixture fixture, ITestOutputHelper
         await WriteLoginAsync("ann", ct);
         await File.WriteAllTextAsync(
             Path.Combine(_mounted, "Dockerfile"),
-            "FROM lab/web:1\nENV PORT=3000\nEXPOSE 9000 3000",
+            "FROM lab/web:1\nENV PORT=70\nEXPOSE 9000 70",
             ct
         );
         (await lab.ClusterAsync(["image", "build", "-q", "-t", "traefik-site:1", _mounted], ct)).OrThrow();

@@ -25,7 +25,7 @@ internal sealed class FakeProvider : IAsyncDisposable
     private readonly int _port = FreePorts.Next();
     private readonly ConcurrentDictionary<string, (string Challenge, string Token)> _codes = new();
     private readonly WebApplication _server;
-    private RSA _key = RSA.Create(2048);
+    private RSA _key = NewKey();
     private int _keyNumber;
     private int _keyRequests;
     private int _polls;
@@ -77,7 +77,7 @@ internal sealed class FakeProvider : IAsyncDisposable
     public void RotateKey()
     {
         _key.Dispose();
-        _key = RSA.Create(2048);
+        _key = NewKey();
         _keyNumber++;
     }
 
@@ -138,6 +138,14 @@ internal sealed class FakeProvider : IAsyncDisposable
         }
 
         return Sign(claims);
+    }
+
+    /// <summary>The first use generates the key, which on a busy machine takes longer than a request may.</summary>
+    private static RSA NewKey()
+    {
+        RSA key = RSA.Create(2048);
+        _ = key.ExportParameters(includePrivateParameters: false);
+        return key;
     }
 
     private static string Encode(JsonObject part) =>

@@ -64,9 +64,10 @@ internal sealed class DataPath(string given, string advertised, Func<ImmutableAr
     /// </summary>
     private Result<NetworkAddress> FindBeside()
     {
-        if (_isSession || advertised.Length == 0) return default(NetworkAddress);
         try
         {
+            if (FindInsteadOfTemporary() is { } lasting) return NetworkAddress.From(lasting);
+            if (_isSession || advertised.Length == 0) return default(NetworkAddress);
             _isSession = (IPAddress.TryParse(NodeAddresses.HostOf(advertised), out IPAddress? address) && IPAddress.IsLoopback(address))
                 || FindReachable(advertised) is not null;
             if (_isSession) return default(NetworkAddress);
@@ -79,6 +80,14 @@ internal sealed class DataPath(string given, string advertised, Func<ImmutableAr
         {
             return ClusterError.FailedPrecondition($"{Option}: {advertised}: {e.Message}");
         }
+    }
+
+    /// <summary>Returns null unless the session may come from an IPv6 address that will not last.</summary>
+    private IPAddress? FindInsteadOfTemporary()
+    {
+        if (given != OverIpv6 || PassingAddresses.Read().Length == 0) return null;
+        string? other = managers().FirstOrDefault(manager => manager != advertised);
+        return other is not null && FindReachable(other) is { } target ? OwnDevices.FindAddressTowards(target) : null;
     }
 
     /// <summary>Returns an address of the endpoint, of the preferred version, that another machine can reach.</summary>

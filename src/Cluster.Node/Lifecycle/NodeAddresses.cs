@@ -158,13 +158,14 @@ internal static class OwnDevices
     }
 
     /// <summary>
-    /// Returns the source address for traffic to the target. Connecting a datagram socket sends nothing; it only
-    /// selects the route.
+    /// Returns the source address for traffic to the target, preferably not a temporary one. Connecting a datagram
+    /// socket sends nothing; it only selects the route.
     /// </summary>
     /// <exception cref="SocketException">There is no route.</exception>
     public static IPAddress FindAddressTowards(IPAddress target)
     {
         using Socket probe = new(target.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
+        PassingAddresses.Avoid(probe);
         probe.Connect(target, ClusterPorts.Managers);
         return ((IPEndPoint)probe.LocalEndPoint!).Address;
     }
@@ -173,6 +174,9 @@ internal static class OwnDevices
     {
         IPAddress[] all = [.. devices.SelectMany(static device => device.GetIPProperties().UnicastAddresses).Select(static own => own.Address)];
         IPAddress[] ipv4 = Array.FindAll(all, static own => own.AddressFamily == AddressFamily.InterNetwork);
-        return ipv4.Length > 0 ? ipv4 : Array.FindAll(all, static own => !own.IsIPv6LinkLocal);
+        if (ipv4.Length > 0) return ipv4;
+        IPAddress[] ipv6 = Array.FindAll(all, static own => !own.IsIPv6LinkLocal);
+        IPAddress[] lasting = [.. ipv6.Except(PassingAddresses.Read())];
+        return lasting.Length > 0 ? lasting : ipv6;
     }
 }

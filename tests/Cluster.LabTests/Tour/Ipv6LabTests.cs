@@ -23,6 +23,7 @@ public sealed class Ipv6LabTests(Ipv6LabFixture fixture, ITestOutputHelper outpu
             const string create = "service create --network site --constraint node.hostname==";
             await RunAsync(lab, $"{create}w1 --name site --publish 8080:80 --route site.test,tls=off lab/web:1", ct);
             await RunAsync(lab, $"{create}m2 --name caller lab/web:1", ct);
+            await AssertIgnoresTemporaryAddressAsync(lab, ct);
             await AssertHealthyAsync(lab, ct);
 
             await RunAsync(lab, "node update --encrypt-traffic --timeout 5m", ct);
@@ -35,6 +36,31 @@ public sealed class Ipv6LabTests(Ipv6LabFixture fixture, ITestOutputHelper outpu
 
     private static async Task RunAsync(Lab lab, string command, CancellationToken ct) =>
         (await lab.ClusterAsync(command.Split(' '), ct)).OrThrow();
+
+    /// <summary>The session of w1 then comes from an address that expires, and the other nodes must not send there.</summary>
+    private static async Task AssertIgnoresTemporaryAddressAsync(Lab lab, CancellationToken ct)
+    {
+        string lasting = lab.HostInUrl("w1").Trim('[', ']');
+        string script =
+            "cd /proc/sys/net/ipv6/conf/eth0; echo 0 >accept_dad; echo 2 >use_tempaddr; "
+            + $"ip address change {lasting}/64 dev eth0 nodad mngtmpaddr; "
+            + "while ip address show eth0 tentative | grep -q inet6; do sleep 0.1; done";
+        (await lab.ExecuteAsync("w1", ["sh", "-ec", script], ct)).OrThrow();
+        await lab.KillDaemonAsync("w1", ct);
+        await lab.StartAsync("w1", ct);
+        string[] inspect = ["node", "inspect", "w1", "--format", "{{.Status.Addr}} {{.Status.DataPathAddr}}"];
+        await Eventually.HoldsAsync(
+            "w1 keeps its lasting address for overlay traffic",
+            Eventually.Patience,
+            async token =>
+            {
+                string said = (await lab.ClusterAsync(inspect, token)).OrThrow().Output.Trim();
+                string[] addresses = said.Split(' ');
+                return addresses[0] != lasting && addresses[1] == lasting ? null : said;
+            },
+            ct
+        );
+    }
 
     private static async Task AssertHealthyAsync(Lab lab, CancellationToken ct)
     {

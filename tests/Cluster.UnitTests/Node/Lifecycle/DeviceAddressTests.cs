@@ -34,5 +34,21 @@ public sealed class DeviceAddressTests
         Assert.Equal(address, NodeAddresses.AdvertiseAgain(given, "0.0.0.0:4567", before, "0.0.0.0:2377").Value);
 
     [Fact]
+    public void Knows_temporary_deprecated_and_duplicate_addresses()
+    {
+        string[] lines =
+        [
+            "20010db800000000812516b47c437fcb 02 40 00 01     eth0",
+            "20010db8000000000000000000000011 02 40 00 00     eth0",
+            "fd000099000000000000000000000011 02 40 00 82     eth0",
+            "fd00009900000000000000000000dead 02 40 00 a2     eth0",
+            "fd000099000000000000000000000002 10c 40 00 c8 enp0s31f6.100",
+        ];
+        Assert.Equal(
+            ["2001:db8::8125:16b4:7c43:7fcb", "fd00:99::dead", "fd00:99::2"],
+            PassingAddresses.Parse(lines).Select(static address => address.ToString()));
+    }
+
+    [Fact]
     public void Looks_for_managers_by_their_hosts_names_only() => Assert.Equal("lo:2377", NodeAddresses.WithPort("lo", "manager address").Value);
 }

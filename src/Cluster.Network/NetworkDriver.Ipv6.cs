@@ -7,6 +7,11 @@ namespace Cluster.Network;
 /// <summary>Adds IPv6 alongside IPv4; see <see cref="DualStack"/>.</summary>
 public sealed partial class NetworkDriver
 {
+    private volatile Model.Doctor.Finding[] _linkFindings = [];
+
+    /// <summary>What <see cref="Doctor.NarrowLink"/> has found in the last table. Thread-safe.</summary>
+    internal IReadOnlyList<Model.Doctor.Finding> LinkFindings => _linkFindings;
+
     /// <summary>
     /// Prepares a new task's namespace. Duplicate address detection and router advertisements are turned off, because
     /// its addresses are unique and there is no router.

@@ -154,7 +154,9 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         _apart = apart;
         bool isFirst = !_isTold;
         (_table, _isTold) = (WithPossibleIpv6(Underlay.WithinReach(table)), true);
-        _paths.UseTable(_table, FindUnderlay() ?? Underlay.Usual);
+        Underlay underlay = FindUnderlay() ?? Underlay.Usual;
+        _paths.UseTable(_table, underlay);
+        _linkFindings = Doctor.NarrowLink.Check(table, underlay);
 
         // A restarted daemon must not offer the tasks that a firewall blocks, not even until its first maintenance.
         Func<Task>[] checks = isFirst ? [Steps.Of(WatchFirewalls)] : [];

@@ -48,6 +48,7 @@ public sealed class NetworkChecks(NetworkDriver driver) : IHostChecks
             needsWireGuard ? WireGuardSupport.Check() : null,
             await Task.Run(CheckNftablesVersion, ct),
             CheckForwarding(state.Options),
+            .. driver.LinkFindings,
             .. await Task.Run(() => CheckFirewalls(state.Options, scope), ct),
         ];
         return [.. findings.OfType<Finding>()];

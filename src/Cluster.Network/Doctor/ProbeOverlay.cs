@@ -35,7 +35,7 @@ internal sealed class ProbeOverlay : IDisposable
     /// <summary>Creates the devices, or adapts them to the underlay. Returns the MTU that tasks have.</summary>
     public int Connect(Underlay underlay, RouteSocket node)
     {
-        int mtu = underlay.Fit(underlay.MtuOf(Assignment));
+        int mtu = underlay.InterfaceMtuOf(Assignment);
         if (underlay == _underlay)
         {
             return mtu;

@@ -118,7 +118,7 @@ internal sealed class WireGuardTunnel(WireGuardKeys keys, Func<int> tunnelPort, 
     private async Task<Link> EnsureAsync(NodeKey key, NetworkTable table, Underlay? underlay, CancellationToken ct)
     {
         string name = key.DeviceName;
-        int mtu = (underlay ?? Underlay.Usual).Encrypted.Mtu;
+        int mtu = (underlay ?? Underlay.Usual).WireGuardMtu;
         if (routes.FindLink(name) is not { } link)
         {
             _peers.Remove(name);

@@ -28,7 +28,8 @@ internal sealed class MeshInstaller(string bridge, MeshBypass bypass, RouteSocke
         _balancer.Open(state.Ports);
         RoutingMesh? ipv6 = underlay.CarriesIpv6(state.Network) ? state.OverIpv6() : null;
         IPAddress tag = Model.Addresses.OverlayAddress.TagOf(underlay.Address);
-        string rules = new MeshRuleset(bridge, subnet, tag, bypass, _balancer) { Interfaces = interfaces }.Render(state, ipv6);
+        int? narrow = underlay.UnfragmentedMtu < underlay.MeshMtu ? underlay.UnfragmentedMtu : null;
+        string rules = new MeshRuleset(bridge, subnet, tag, bypass, _balancer) { Interfaces = interfaces, TcpMtu = narrow }.Render(state, ipv6);
         HashSet<IPAddress> tasks = [.. state.RemoteTasks.Select(task => task.Address)];
         bool isKnown = _rules.Tables.Count > 0;
         _rules.Apply(rules, () =>

@@ -20,6 +20,8 @@ internal sealed record MeshRuleset(string Bridge, IPNetwork Subnet, IPAddress No
 {
     public const string Table = "cluster_mesh", Tunnel = NodeDevices.Mesh;
 
+    private const int TcpHeaderBytes = 20;
+
     /// <summary>
     /// Marks packets that return through the tunnel: "mesh" in ASCII. The whole mark is compared, so that bits set by
     /// other rules are not mistaken for it.
@@ -40,6 +42,11 @@ internal sealed record MeshRuleset(string Bridge, IPNetwork Subnet, IPAddress No
 
     /// <summary>Where private ports can be open.</summary>
     public ValueList<NodeInterface> Interfaces { get; init; } = [];
+
+    /// <summary>The largest TCP packet in the tunnel, if the link carries less in one piece than the tunnel's MTU.</summary>
+    public int? TcpMtu { get; init; }
+
+    private string LargestSegment => TcpMtu is { } mtu ? $"{mtu - Ip.HeaderBytes - TcpHeaderBytes}" : "rt mtu";
 
     private PortConditions Conditions => new(Interfaces, Bridge);
 
@@ -222,7 +229,7 @@ internal sealed record MeshRuleset(string Bridge, IPNetwork Subnet, IPAddress No
     {
         NftText.Chain(text, "cl_departures", "type filter hook postrouting priority mangle; policy accept;", [
             // The tunnel's MTU is smaller than the client and the task assume.
-            $"oifname \"{Tunnel}\" tcp flags syn / syn,rst tcp option maxseg size set rt mtu",
+            $"oifname \"{Tunnel}\" tcp flags syn / syn,rst tcp option maxseg size set {LargestSegment}",
             $"oifname \"{Tunnel}\" ct direction reply meta mark set ct mark"]);
         NftText.Chain(text, "cl_postrouting", "type nat hook postrouting priority srcnat - 1; policy accept;", [
             $"oifname \"{Tunnel}\" {Ip.Name} saddr {{ {Ip.Loopback}, {Subnet} }} snat to {Node}",

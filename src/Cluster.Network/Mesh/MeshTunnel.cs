@@ -43,8 +43,7 @@ internal static class MeshTunnel
         }
 
         Configure();
-        int mtu = underlay.Fit(settings.Mtu);
-        if (device!.Mtu != mtu) routes.SetMtu(device, mtu);
+        if (device!.Mtu != underlay.MeshMtu) routes.SetMtu(device, underlay.MeshMtu);
         routes.AddAddress(device!, Own, 32);
         routes.SwitchOn(device!);
         routes.SetNeighbour(device!, Neighbour.At(NeighbourTable.Address, HardwareAddress(IPAddress.Any), Gateway));

@@ -5,38 +5,43 @@ using Cluster.Network.Namespaces;
 namespace Cluster.Network.Overlay;
 
 /// <summary>
-/// Changes the MTU of running containers when traffic encryption is turned on or off. Used under the network driver's
-/// lock.
+/// Changes the MTU of running containers when the link's has changed, or traffic encryption is turned on or off. Used
+/// under the network driver's lock.
 /// </summary>
 /// <param name="overlays">The networks on this node.</param>
 /// <param name="tasks">The namespaces of the tasks.</param>
 internal sealed class InterfaceMtus(OverlayNetworks overlays, NamespaceStore tasks)
 {
-    /// <summary>Whether the interfaces were last fitted to WireGuard. Null until this process has looked.</summary>
-    private bool? _isInWireGuard;
+    /// <summary>What the interfaces were last fitted to. Null until this process has looked.</summary>
+    private Underlay? _fitted;
 
     public async Task ApplyAsync(NetworkTable table, Underlay? underlay)
     {
-        if (underlay is null || underlay.IsInWireGuard == _isInWireGuard)
+        if (underlay is null || underlay == _fitted)
             return;
-        _isInWireGuard = null;
+        _fitted = null;
+
+        // While no device has the node's address, as during the restart of a VPN, the link's MTU is only assumed.
+        bool isAssumed = underlay.Source.Equals(underlay.Ip.Any);
         Underlay opposite = underlay with { IsInWireGuard = !underlay.IsInWireGuard };
-        foreach (NetworkAssignment network in table.Networks.Where(static network => !network.IsEncrypted))
+        foreach (NetworkAssignment network in table.Networks)
         {
-            int mtu = underlay.MtuOf(network);
-            if (overlays.Find(network.Id) is { } overlay)
-                await ChangeAsync(overlay.Inside, opposite.Fit(mtu), underlay.Fit(mtu));
+            if (overlays.Find(network.Id) is not { } overlay)
+                continue;
+            int? before = isAssumed ? opposite.InterfaceMtuOf(network) : null;
+            await ChangeAsync(overlay.Inside, before, underlay.InterfaceMtuOf(network));
         }
 
-        _isInWireGuard = underlay.IsInWireGuard;
+        _fitted = underlay;
     }
 
-    private async Task ChangeAsync(RouteSocket network, int before, int after)
+    /// <summary>Changes the interfaces that have the MTU <paramref name="before"/>, or all if that is null.</summary>
+    private async Task ChangeAsync(RouteSocket network, int? before, int after)
     {
-        if (before == after)
-            return;
-        foreach (Link link in network.Links().Where(link => link.Mtu == before))
+        foreach (Link link in network.Links().Where(link => link.Mtu != after))
         {
+            if (before is not null && link.Mtu != before)
+                continue;
             if (!TaskDevice.TryParse(link, out TaskDevice? device))
                 continue;
 

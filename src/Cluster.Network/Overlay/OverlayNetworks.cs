@@ -54,7 +54,7 @@ internal sealed class OverlayNetworks(string directory, RouteSocket node, WireGu
         Link bridge = overlay.EnsureBridge();
         Connect(network, overlay);
         TaskDevice device = new(taskId, address.Address.ToIPAddress());
-        mtu = underlay.For(network).Fit(mtu);
+        mtu = underlay.InterfaceMtuOf(network);
         VethPair.Plug(
             device, deviceName, overlay.Inside, bridge, inside, taskNamespace, network.Subnet.PrefixLength, network.Ipv6Subnet, mtu);
         await _namespaces.RunAsync(network.Id.ToString(), () => Nftables.Apply(EndpointRules.Render(device, null, network.Ipv6Subnet)));

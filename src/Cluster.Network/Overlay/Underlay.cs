@@ -47,6 +47,28 @@ internal sealed record Underlay(IPAddress Address, int Port, int Mtu)
     public Underlay Encrypted =>
         new(IPAddress.IPv6Any, EncryptedPort(Port), Math.Max(Mtu - EncryptionOverhead - HeaderBytes, SmallestEncryptedMtu));
 
+    /// <summary>
+    /// The MTU of the WireGuard devices. The kernel never fragments VXLAN over IPv6, so they take a tunnel packet with
+    /// IPv6's minimum inside even if the link does not, and WireGuard's own packet is fragmented.
+    /// </summary>
+    public int WireGuardMtu => IsInWireGuard && Ip == IpVersion.V6
+        ? Math.Max(Encrypted.Mtu, NetworkSpecValidator.SmallestIpv6Mtu + Overhead + HeaderBytes)
+        : Encrypted.Mtu;
+
+    /// <summary>The largest IP packet within a tunnel that crosses the link in one piece.</summary>
+    public int UnfragmentedMtu
+    {
+        get
+        {
+            if (!IsInWireGuard) return InnerMtu;
+            int left = InnerMtu - EncryptionOverhead - HeaderBytes;
+            return left >= NetworkSpecValidator.SmallestIpv6Mtu ? left : left - EncryptionPadding;
+        }
+    }
+
+    /// <summary>The MTU of the routing mesh's device, which serves IPv6 clients on any link.</summary>
+    public int MeshMtu => DeviceSettings.HasIpv6 ? Math.Max(UnfragmentedMtu, NetworkSpecValidator.SmallestIpv6Mtu) : UnfragmentedMtu;
+
     /// <summary>Returns the underlay that this network's packets use.</summary>
     public Underlay For(NetworkAssignment network) => network.IsEncrypted ? Encrypted : this;
 
@@ -61,19 +83,22 @@ internal sealed record Underlay(IPAddress Address, int Port, int Mtu)
     public int MtuOf(NetworkAssignment network) =>
         network.IsLocal ? network.Mtu == 0 ? UsualMtu : network.Mtu : network.Mtu == 0 ? InnerMtu : Math.Min(network.Mtu, InnerMtu);
 
+    /// <summary>Returns the MTU of the tasks' interfaces on a network.</summary>
+    public int InterfaceMtuOf(NetworkAssignment network) => For(network).Fit(For(network).MtuOf(network));
+
     /// <summary>Reduces the MTU of an interface to what is left inside WireGuard, if packets travel there.</summary>
     public int Fit(int mtu)
     {
         if (!IsInWireGuard) return mtu;
-        int left = InnerMtu - EncryptionOverhead - HeaderBytes;
 
         // An interface below IPv6's minimum would lose its addresses, so the kernel fragments the outer packets instead.
-        if (InnerMtu >= NetworkSpecValidator.SmallestIpv6Mtu) return Math.Min(mtu, Math.Max(left, NetworkSpecValidator.SmallestIpv6Mtu));
-        return Math.Min(mtu, left - EncryptionPadding);
+        int least = InnerMtu >= NetworkSpecValidator.SmallestIpv6Mtu ? NetworkSpecValidator.SmallestIpv6Mtu : 0;
+        return Math.Min(mtu, Math.Max(UnfragmentedMtu, least));
     }
 
     /// <summary>Whether the network can carry IPv6, which has a minimum MTU.</summary>
-    public bool CarriesIpv6(NetworkAssignment network) => DeviceSettings.HasIpv6 && MtuOf(network) >= NetworkSpecValidator.SmallestIpv6Mtu;
+    public bool CarriesIpv6(NetworkAssignment network) =>
+        DeviceSettings.HasIpv6 && (network.IsIngress ? MeshMtu : MtuOf(network)) >= NetworkSpecValidator.SmallestIpv6Mtu;
 
     /// <summary>Returns the IP version of the traffic between this node and the others.</summary>
     public static IpVersion VersionOf(NetworkTable table) =>

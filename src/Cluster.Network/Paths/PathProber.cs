@@ -114,7 +114,7 @@ internal sealed partial class PathProber : IDisposable
         int LargestMtu(bool isEncrypted) =>
             table
                 .Networks.Where(network => network.IsEncrypted == isEncrypted)
-                .Select(network => underlay.For(network).Fit(underlay.For(network).MtuOf(network)))
+                .Select(underlay.InterfaceMtuOf)
                 .DefaultIfEmpty()
                 .Max();
     }

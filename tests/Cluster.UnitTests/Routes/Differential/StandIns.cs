@@ -47,6 +47,7 @@ internal sealed class StandIns(Sample sample, Sandbox sandbox) : IAsyncDisposabl
             AddServer(text);
         }
 
+        sample.Services.ForEach(AddExposedPorts);
         await File.WriteAllLinesAsync(sandbox.HostsFile, _hosts.Select(static host => $"{host.Value} {host.Key}"));
         WebApplicationBuilder builder = EmbeddedServer.CreateBuilder(TimeSpan.Zero);
         builder.WebHost.ConfigureKestrel(kestrel =>
@@ -105,17 +106,16 @@ internal sealed class StandIns(Sample sample, Sandbox sandbox) : IAsyncDisposabl
                 _servers[endpoint] = (service.Name, scheme);
             }
         }
+    }
 
-        if (!labels.Contains("server.port=", StringComparison.OrdinalIgnoreCase))
+    /// <summary>These come last, because a label or a URL knows the scheme of its port better.</summary>
+    private void AddExposedPorts(ServiceSpec service)
+    {
+        string scheme = Sample.Find(Sample.LabelsOf(service), @"\.server\.scheme=(\w+)").FirstOrDefault("http");
+        foreach (string port in Sample.PortsOf(service))
         {
-            string scheme = Sample.Find(labels, @"\.server\.scheme=(\w+)").FirstOrDefault("http");
-            foreach (string port in Sample.PortsOf(service))
-            {
-                _servers[IPEndPoint.Parse($"{sample.AddressOf(service.Name)}:{port.Split('/')[0]}")] = (
-                    service.Name,
-                    scheme
-                );
-            }
+            IPEndPoint endpoint = IPEndPoint.Parse($"{sample.AddressOf(service.Name)}:{port.Split('/')[0]}");
+            _servers.TryAdd(endpoint, (service.Name, scheme));
         }
     }
 

@@ -59,6 +59,19 @@ internal readonly struct ForwardedRouting
             : _origin.Problem;
     }
 
+    /// <summary>Returns the route and target that these candidates give the request, and changes nothing.</summary>
+    public (LiveRoute? Route, string Target) Find(LiveRoute[] candidates, string target)
+    {
+        (LiveRoute? Route, string Target) chosen = Find(candidates, target, _hasTls);
+        if (chosen.Route?.Spec is { Tls: RouteTls.Off } plain && _request.Http.Request.IsHttps)
+        {
+            (LiveRoute? Route, string Target) secure = Find(candidates, target, isSecure: true);
+            chosen = Yields(plain, secure.Route?.Spec) ? secure : chosen;
+        }
+
+        return chosen;
+    }
+
     private static bool IsFromLabels(RouteSpec route) => route.Priority > 0;
 
     /// <summary>Whether a route with tls=off leaves a request to the route for HTTPS, when a balancer has ended its TLS.</summary>
@@ -83,18 +96,8 @@ internal readonly struct ForwardedRouting
         return isTwin || plain.Redirect.Length > 0 || plain.Middlewares.Any(static step => step is Redirect);
     }
 
-    private void Choose(LiveRoute[] candidates, string target)
-    {
-        (LiveRoute? Route, string Target) chosen = Find(candidates, target, _hasTls);
-        if (chosen.Route?.Spec is { Tls: RouteTls.Off } plain && _request.Http.Request.IsHttps)
-        {
-            (LiveRoute? Route, string Target) secure = Find(candidates, target, isSecure: true);
-            chosen = Yields(plain, secure.Route?.Spec) ? secure : chosen;
-        }
-
-        _request.Route = chosen.Route;
-        _request.Target = chosen.Target;
-    }
+    private void Choose(LiveRoute[] candidates, string target) =>
+        (_request.Route, _request.Target) = Find(candidates, target);
 
     private (LiveRoute? Route, string Target) Find(LiveRoute[] candidates, string target, bool isSecure)
     {

@@ -42,6 +42,7 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
     private readonly HealthEndpoint _health = new();
     private readonly ServingMonitor _monitor = new(time);
     private readonly StepFactory _steps = new();
+    private readonly OpenStreams _streams = new();
     private Dictionary<string, TaskPool> _pools = [];
     private Dictionary<string, string> _contents = [];
     private volatile RouteMap _map = RouteMap.Empty;
@@ -70,7 +71,10 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
         _steps.Upstreams.Use(_pools, request.Secrets);
         _accessLog.Configure(_assigned.Settings.AccessLog, request.AccessLogDirectory);
         _edge = request.Routes is null ? _edge : new(_assigned, _edge);
-        _entrances = request.Routes is null ? _entrances : EntrancesOf(request.Routes);
+        HashSet<RouteEntrance> entrances = request.Routes is null ? _entrances : EntrancesOf(request.Routes);
+        bool hasChanged = map != _map || !entrances.SetEquals(_entrances);
+        _entrances = entrances;
+        if (hasChanged) _streams.EndRefused(map);
         _map = map;
         V1.ProxyStatus status = new()
         {
@@ -198,7 +202,7 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
         WebApplication server = builder.Build();
         server.Run(port is not (RouteSpec.HttpPort or RouteSpec.HttpsPort) ? RespondToHealthCheckAsync : new RequestHandler(
             () => _map, () => _secrets, () => _edge,
-            server.Services.GetRequiredService<IHttpForwarder>(), time) { Log = _accessLog }.HandleAsync);
+            server.Services.GetRequiredService<IHttpForwarder>(), time) { Log = _accessLog, Streams = _streams }.HandleAsync);
         await server.StartAsync(CancellationToken.None);
         return server;
     }
@@ -258,9 +262,16 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
         }
         else if (port != RouteSpec.HttpPort)
         {
-            listen.Use(next => connection => _map.OfTcpPort(port, connection.Features) is { } route
-                ? StreamForwarder.RunAsync(connection, route, new(_accessLog, connection, "tcp", $"tcp:{port}") { Route = route })
-                : RespondIfHealthCheckAsync(connection, next));
+            listen.Use(next => connection => RouteTcpAsync(connection, next));
+        }
+
+        Task RouteTcpAsync(ConnectionContext connection, ConnectionDelegate next)
+        {
+            RouteMap map = _map;
+            if (RouteMap.FindTcp(RouteMap.Reached(map.OfTcpPort(port), connection.Features)) is not { } route)
+                return RespondIfHealthCheckAsync(connection, next);
+            LoggedConnection logged = new(_accessLog, connection, "tcp", $"tcp:{port}") { Route = route };
+            return ForwardAsync(connection, logged, map, later => later.OfTcpPort(port), RouteMap.FindTcp);
         }
 
         Task RespondIfHealthCheckAsync(ConnectionContext connection, ConnectionDelegate next) =>
@@ -273,11 +284,10 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
         ClientHello hello;
         using (CancellationTokenSource timeout = new(HandshakeTimeout, time))
             hello = await ClientHello.PeekAsync(connection.Transport.Input, timeout.Token);
+        RouteMap map = _map;
         if (hello.IsChallenge && _secrets.ChallengeOfHost(hello.Name) is { } challenge)
             connection.Features.Set(challenge);
-        else if (_map.Of(hello.Name, connection.Features).Where(static route => route.Spec.Tls != RouteTls.Off)
-            .MinBy(static route =>
-                route.Spec.Host is ['*', .. var rest] ? -rest.Length : int.MinValue) is { Spec.IsStream: true } passed)
+        else if (RouteMap.FindPassthrough(map.Of(hello.Name, connection.Features)) is { } passed)
         {
             LoggedConnection logged = new(_accessLog, connection, "tls", hello.Name) { Route = passed };
             if (ProxyProtocolListener.IsOnlyForLabels(connection.Features))
@@ -288,11 +298,32 @@ internal sealed class ProxyServer(Func<int, IPEndPoint> endpointOf, TimeProvider
 
             await (passed.Tasks.IsDashboard
                 ? Login.DashboardForwarder.RunAsync(connection, DashboardSocket, logged)
-                : StreamForwarder.RunAsync(connection, passed, logged));
+                : ForwardAsync(connection, logged, map, later => later.Of(hello.Name), RouteMap.FindPassthrough));
             return;
         }
 
         await next(connection);
+    }
+
+    /// <summary>Forwards a connection along the route of its log entry, for as long as the routes admit it.</summary>
+    private async Task ForwardAsync(
+        ConnectionContext connection, LoggedConnection logged, RouteMap map, Func<RouteMap, LiveRoute[]> candidates,
+        Func<LiveRoute[], LiveRoute?> choose)
+    {
+        IPAddress client = RequestHandler.Unmapped(((IPEndPoint)connection.RemoteEndPoint!).Address);
+        OpenStream stream = new(logged.Route!, connection.Features)
+        {
+            Candidates = candidates,
+            Choose = choose,
+            Admits = route => route.Admits(client),
+            Abort = () =>
+            {
+                logged.Remark = OpenStream.Refused;
+                connection.Abort();
+            },
+        };
+        using IDisposable watch = _streams.Watch(stream, map);
+        await StreamForwarder.RunAsync(connection, logged.Route!, logged);
     }
 
     private ValueTask<SslServerAuthenticationOptions> Handshake(TlsHandshakeCallbackContext context)

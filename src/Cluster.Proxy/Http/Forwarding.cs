@@ -211,7 +211,9 @@ internal sealed class Forwarding(ProxiedRequest proxied, HttpContext context, Li
                 $"{name}={task.Cookie}; Path=/; HttpOnly; "
                     + $"SameSite=Lax{(httpContext.Request.IsHttps ? "; Secure" : "")}");
         if (proxied.GetsErrorPage) return false;
-        if (proxyResponse.StatusCode == HttpStatusCode.SwitchingProtocols) return true;
+        bool isSwitch = proxyResponse.StatusCode == HttpStatusCode.SwitchingProtocols;
+        if (isSwitch || headers.ContentLength is null) proxied.Guard?.Begin(proxied);
+        if (isSwitch) return true;
         if (!ResponseStreams.IsEventStream(headers))
             return await ResponseStreams.WaitForBodyAsync(proxied, proxyResponse, cancellationToken);
         await ResponseStreams.CopyEventsAsync(proxied, proxyResponse, route.Spec.Timeout > TimeSpan.Zero ? route.Spec.Timeout : StreamTimeout);

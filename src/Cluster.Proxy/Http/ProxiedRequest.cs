@@ -39,6 +39,9 @@ internal sealed class ProxiedRequest(HttpContext http, IHttpForwarder forwarder,
     /// <summary>Null until a route matches.</summary>
     public LiveRoute? Route { get; set; }
 
+    /// <summary>Null until a route matches.</summary>
+    public ResponseGuard? Guard { get; set; }
+
     /// <summary>The task of the latest attempt.</summary>
     public Backend? Backend { get; set; }
 
@@ -58,20 +61,16 @@ internal sealed class ProxiedRequest(HttpContext http, IHttpForwarder forwarder,
     public ImmutableStack<ErrorPage> ErrorPages { get; set; } = [];
 
     /// <summary>The Host header without its port.</summary>
-    public ReadOnlySpan<char> Host
-    {
-        get
-        {
-            ReadOnlySpan<char> host = http.Request.Headers.Host.ToString();
-            return host.LastIndexOf(':') is >= 0 and var colon && host[^1] != ']' ? host[..colon] : host;
-        }
-    }
+    public ReadOnlySpan<char> Host => WithoutPort(http.Request.Headers.Host.ToString());
 
     public bool IsUpgrade => http.Request.Headers.Upgrade.Count > 0 || HttpMethods.IsConnect(http.Request.Method);
 
     public bool HasBody => http.Features.Get<IHttpRequestBodyDetectionFeature>()?.CanHaveBody != false;
 
     public bool IsGrpc => IsGrpcType(http.Request.ContentType);
+
+    public static ReadOnlySpan<char> WithoutPort(ReadOnlySpan<char> host) =>
+        host.LastIndexOf(':') is >= 0 and var colon && host[^1] != ']' ? host[..colon] : host;
 
     public static bool IsGrpcType(string? type) =>
         type is not null

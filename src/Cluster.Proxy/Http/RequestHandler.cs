@@ -16,6 +16,8 @@ internal sealed class RequestHandler(
 
     public required AccessLog Log { private get; init; }
 
+    public OpenStreams Streams { private get; init; } = new();
+
     public async Task HandleAsync(HttpContext context)
     {
         ProxiedRequest request = new(context, forwarder, time);
@@ -42,6 +44,7 @@ internal sealed class RequestHandler(
         }
         finally
         {
+            request.Guard?.Dispose();
             logged?.End(Log);
         }
     }
@@ -70,15 +73,16 @@ internal sealed class RequestHandler(
             return request.Http.Response.WriteAsync(challenge.KeyAuthorization, request.Http.RequestAborted);
         }
 
-        LiveRoute[] candidates = routes().Of(request.Host, request.Http.Features);
+        RouteMap map = routes();
+        LiveRoute[] candidates = map.Of(request.Host, request.Http.Features);
 
         // A browser reuses the connection of another site whose wildcard certificate covers the dashboard. 421 makes it open a new one.
         if (http.IsHttps && candidates is [{ Tasks.IsDashboard: true }, ..])
             return request.RespondAsync(StatusCodes.Status421MisdirectedRequest, "the dashboard needs a TLS connection of its own");
 
         if (routing.Route(candidates, target) is { } problem) return request.RespondAsync(StatusCodes.Status400BadRequest, problem);
-        return request.Route is { } route
-            ? route.Steps(request)
-            : request.ExplainAsync(StatusCodes.Status404NotFound, "no route matches this host and path");
+        if (request.Route is not { } route) return request.ExplainAsync(StatusCodes.Status404NotFound, "no route matches this host and path");
+        request.Guard = new(Streams, map, routing, http.Headers.Host.ToString(), target);
+        return route.Steps(request);
     }
 }

@@ -78,7 +78,7 @@ internal static class ResponseStreams
     /// <summary>An orderly end would make the part look like the whole.</summary>
     private static void Abort(ProxiedRequest request, string reason)
     {
-        request.Reason = request.Http.RequestAborted.IsCancellationRequested ? ForwardingFailure.ClientLeft : reason;
+        request.Reason ??= request.Http.RequestAborted.IsCancellationRequested ? ForwardingFailure.ClientLeft : reason;
         request.Http.Abort();
     }
 }

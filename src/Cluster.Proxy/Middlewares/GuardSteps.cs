@@ -19,19 +19,13 @@ internal static class GuardSteps
     public static RequestStep Allow(AllowList options, RequestStep next)
     {
         Subnets allowed = new(options.Subnets);
-        return request => Admits(request) ? next(request) : RefuseAsync(request);
-
-        bool Admits(ProxiedRequest request)
-        {
-            if (!options.IsForForwardedClient)
-            {
-                return allowed.Contains(request.Peer);
-            }
-
-            bool isForwarded = !request.Client.Equals(request.Peer);
-            return isForwarded && allowed.Contains(request.Client);
-        }
+        return request => Admits(options, allowed, request) ? next(request) : RefuseAsync(request);
     }
+
+    /// <summary>Whether a request would pass all checks of its address on this route.</summary>
+    public static bool Admits(LiveRoute route, ProxiedRequest request) =>
+        route.Admits(request)
+        && route.Spec.Middlewares.OfType<AllowList>().All(list => Admits(list, new(list.Subnets), request));
 
     public static RequestStep Authenticate(BasicAuth options, RequestStep next)
     {
@@ -74,6 +68,17 @@ internal static class GuardSteps
 
             return next(request);
         };
+
+    private static bool Admits(AllowList options, Subnets allowed, ProxiedRequest request)
+    {
+        if (!options.IsForForwardedClient)
+        {
+            return allowed.Contains(request.Peer);
+        }
+
+        bool isForwarded = !request.Client.Equals(request.Peer);
+        return isForwarded && allowed.Contains(request.Client);
+    }
 
     /// <summary>Browsers keep passwords by realm, so a router has the one that it had in Traefik.</summary>
     private static string ChallengeOf(BasicAuth options, RouteSpec route)

@@ -89,12 +89,7 @@ internal sealed class StepFactory : IDisposable
             refuse = Create(page, refuse);
         }
 
-        return request =>
-        {
-            bool isRouter = request.Route!.Spec.Priority > 0;
-            IPAddress sender = isRouter ? request.Peer : request.Client;
-            return request.Route.Admits(sender) ? next(request) : refuse(request);
-        };
+        return request => request.Route!.Admits(request) ? next(request) : refuse(request);
     }
 
     private RequestStep Create(RouteMiddleware middleware, RequestStep next) =>

@@ -17,7 +17,10 @@ internal sealed class LoggedConnection(AccessLog log, ConnectionContext connecti
     /// <summary>The task of the latest attempt.</summary>
     public Backend? Backend { get; set; }
 
-    public void Complete(long bytes, string remark = "") => End(V1.RouteLogKind.Unspecified, remark, bytes);
+    /// <summary>Why the proxy has ended the connection, if it has.</summary>
+    public string? Remark { get; set; }
+
+    public void Complete(long bytes, string remark = "") => End(V1.RouteLogKind.Unspecified, Remark ?? remark, bytes);
 
     public void Refuse(string reason) => End(V1.RouteLogKind.ClientError, reason, bytes: 0);
 

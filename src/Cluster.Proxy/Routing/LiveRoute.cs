@@ -25,6 +25,9 @@ internal sealed class LiveRoute(RouteSpec spec, TaskPool tasks, StepFactory step
 
     public HeaderRules ResponseHeaders { get; } = new(spec.ResponseHeaders);
 
+    /// <summary>A router of Traefik judges the sender of the connection.</summary>
+    public bool Admits(ProxiedRequest request) => Admits(spec.Priority > 0 ? request.Peer : request.Client);
+
     public bool Admits(IPAddress client)
     {
         bool isAllowed = _allowed.IsEmpty || _allowed.Contains(client);

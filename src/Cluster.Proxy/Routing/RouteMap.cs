@@ -49,11 +49,20 @@ internal sealed class RouteMap
     /// <summary>Returns the routes whose host is an IP address, and that exist for a connection.</summary>
     public LiveRoute[] OfAddresses(IFeatureCollection connection) => Reached(_ofAddresses, connection);
 
-    /// <summary>Returns the TCP route of a connection. Where it exists, a private one comes first.</summary>
-    public LiveRoute? OfTcpPort(int port, IFeatureCollection connection) =>
-        Reached([.. Routes.Where(route => route.Spec.TcpPort == port)], connection).MinBy(static route => route.Spec.Address is null);
+    public LiveRoute[] OfTcpPort(int port) => [.. Routes.Where(route => route.Spec.TcpPort == port)];
 
-    private static LiveRoute[] Reached(LiveRoute[] routes, IFeatureCollection connection) =>
+    /// <summary>Chooses among the routes of a TCP port. Where it exists, a private one comes first.</summary>
+    public static LiveRoute? FindTcp(LiveRoute[] routes) => routes.MinBy(static route => route.Spec.Address is null);
+
+    /// <summary>Chooses among the routes of a TLS connection's name. Returns null if its TLS ends here.</summary>
+    public static LiveRoute? FindPassthrough(LiveRoute[] routes)
+    {
+        LiveRoute? nearest = routes.Where(static route => route.Spec.Tls != RouteTls.Off)
+            .MinBy(static route => route.Spec.Host is ['*', .. var rest] ? -rest.Length : int.MinValue);
+        return nearest is { Spec.IsStream: true } ? nearest : null;
+    }
+
+    public static LiveRoute[] Reached(LiveRoute[] routes, IFeatureCollection connection) =>
         Array.FindAll(routes, route => ConnectionArrival.Reaches(connection, route));
 
     public LiveRoute[] Of(ReadOnlySpan<char> host)

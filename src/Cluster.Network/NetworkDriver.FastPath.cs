@@ -64,6 +64,7 @@ public sealed partial class NetworkDriver
 
         HashSet<int> taken = [.. OwnPorts, .. _bridge.Ports.Where(static port => port.Protocol == PortProtocol.Tcp).Select(static port => port.Port)];
         List<string> obstacles = await _fastPath.ApplyAsync(_table, taken, checks);
+        _fastPath.EndGuardedConnections(_guards.Current);
         if (isNew) LogFastPath(uplink.Device.Name);
         return obstacles;
     }

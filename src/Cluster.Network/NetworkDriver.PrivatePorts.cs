@@ -10,6 +10,7 @@ public sealed partial class NetworkDriver
 {
     private readonly AppliedRules _privateHostPorts = new();
     private readonly AppliedRules _privateRoutes = new();
+    private readonly Mesh.PortGuards _guards = new();
 
     /// <summary>As the rules know them. Empty while nothing is private.</summary>
     private ValueList<NodeInterface> _interfaces = [];

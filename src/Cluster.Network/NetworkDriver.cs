@@ -154,6 +154,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         _apart = apart;
         bool isFirst = !_isTold;
         (_table, _isTold) = (WithPossibleIpv6(Underlay.WithinReach(table)), true);
+        _guards.Follow(_table);
         Underlay underlay = FindUnderlay() ?? Underlay.Usual;
         _paths.UseTable(_table, underlay);
         _linkFindings = Doctor.NarrowLink.Check(table, underlay);
@@ -336,7 +337,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         {
             RestoreForwarding();
             ApplyPrivatePorts();
-            if (RoutingMesh.Read(_table, _bridge.Addresses()) is { } state)
+            if (RoutingMesh.Read(_table, _bridge.Addresses(), _guards.Current) is { } state)
             {
                 if (EncryptsTraffic) GuardTunnels(); // also if that failed when the table arrived
                 if (FindUnderlay() is { } underlay) _mesh.Apply(state, underlay, _bridge.Ensure(), _interfaces);

@@ -22,7 +22,7 @@ internal sealed class FastPathInstaller : IDisposable
     private readonly SafeFileHandle _arrival, _answer;
     private readonly Dictionary<Link, ServingTask> _tasks = [];
     private bool _isAttached;
-    private HashSet<int> _privatePorts = [];
+    private HashSet<int> _guardedPorts = [];
 
     /// <exception cref="IOException">The kernel lacks a part of BPF.</exception>
     public FastPathInstaller(Uplink uplink, RouteSocket routes, NamespaceStore namespaces, OverlayNetworks overlays, TimeProvider time)
@@ -94,6 +94,20 @@ internal sealed class FastPathInstaller : IDisposable
             new IPEndPoint((uint)key.First, BpfRow.Short(key.Second)), new IPEndPoint(Uplink.Address, BpfRow.Short(key.Third))));
     }
 
+    /// <summary>A port that is no longer public leaves the fast path, and its connections cannot move to the usual one.</summary>
+    public void EndGuardedConnections(IEnumerable<Mesh.PortGuard> guards)
+    {
+        HashSet<int> ports =
+            [.. guards.Where(static guard => guard.Protocol == PortProtocol.Tcp).SelectMany(static guard => guard.Ports).Select(BpfRow.Short)];
+        HashSet<int> added = [.. ports.Except(_guardedPorts)];
+        foreach (BpfMap map in added.Count == 0 ? [] : (BpfMap[])[_maps.Passing, _maps.Established])
+        {
+            foreach (BpfRow key in map.List().Select(static row => row.Key).Where(key => added.Contains(key.Third)).ToList()) map.Delete(key);
+        }
+
+        _guardedPorts = ports;
+    }
+
     public void Dispose()
     {
         foreach (IDisposable part in (IDisposable[])[.. _tasks.Values, _arrival, _answer, _maps]) part.Dispose();
@@ -114,23 +128,8 @@ internal sealed class FastPathInstaller : IDisposable
         _maps.Tasks.Replace(plan.Tasks);
         _maps.Choices.Replace(plan.Choices);
         _maps.Ports.Replace(plan.Ports);
-        EndPrivateConnections(table);
         return [.. obstacles, .. plan.Silent.Select(static node => $"ports with a task on {node} take the normal path: "
             + "that node is down, has no fast path, is on another Ethernet, or the network filters addresses")];
-    }
-
-    /// <summary>A port that has become private leaves the fast path, and its connections cannot move to the usual one.</summary>
-    private void EndPrivateConnections(NetworkTable table)
-    {
-        HashSet<int> ports = [.. table.Services.SelectMany(static service => service.PublishedPorts)
-            .Where(static port => port is { Protocol: PortProtocol.Tcp, Restriction: not null })
-            .Select(static port => BpfRow.Short(port.PublishedPort))];
-        foreach (BpfMap map in ports.IsSubsetOf(_privatePorts) ? [] : (BpfMap[])[_maps.Passing, _maps.Established])
-        {
-            foreach (BpfRow key in map.List().Select(static row => row.Key).Where(key => ports.Contains(key.Third)).ToList()) map.Delete(key);
-        }
-
-        _privatePorts = ports;
     }
 
     /// <summary>A task that cannot be prepared does not hinder the others.</summary>

@@ -67,9 +67,12 @@ internal sealed record BridgeRuleset(string Bridge, MeshBypass Uncaught, int Tun
             .. NftText.Protocols.Where(protocol => byProtocol[protocol.Protocol].Any(static forward => forward.At is null))
                 .Select(protocol => $"dnat {ip.Name} to {protocol.Name} dport map @cl_{protocol.Name}_ports"),
         ];
-        RenderPublished(text, [.. Uncaught.Rules(ip), .. published]);
-        RuleSwapGuard.Render(
-            text, ip, Uncaught, byProtocol.SelectMany(static own => own).Select(static forward => (forward.At, forward.Protocol, forward.Port)));
+        (IPAddress? At, PortProtocol Protocol, int Port)[] ports =
+            [.. byProtocol.SelectMany(static own => own).Select(static forward => (forward.At, forward.Protocol, forward.Port))];
+        IEnumerable<string> strays =
+            NftText.ToPorts(ip, ports.Where(static port => port.At is not null)).Select(packets => PortConditions.ArrivesElsewhere(Bridge) + packets);
+        RenderPublished(text, [.. Uncaught.Rules(ip), .. published], strays);
+        RuleSwapGuard.Render(text, ip, Uncaught, ports);
         NftText.Chain(text, "cl_postrouting", "type nat hook postrouting priority srcnat; policy accept;", [
             $"{ip.Name} saddr {subnet} oifname != \"{Bridge}\" masquerade",
             // Masquerade traffic from the node's loopback, and between containers through a host port. Otherwise
@@ -79,14 +82,15 @@ internal sealed record BridgeRuleset(string Bridge, MeshBypass Uncaught, int Tun
     }
 
     /// <summary>Writes the chains that lead new connections to the node's addresses through these rules.</summary>
-    public static void RenderPublished(StringBuilder text, IEnumerable<string> rules)
+    /// <param name="strays">Matches for the incoming packets that must not meet them.</param>
+    public static void RenderPublished(StringBuilder text, IEnumerable<string> rules, IEnumerable<string> strays)
     {
         NftText.Chain(text, "cl_published", "", rules);
         NftText.Chain(
             text,
             "cl_prerouting",
             "type nat hook prerouting priority dstnat; policy accept;",
-            [.. NftText.SkipOwnSockets, "fib daddr type local jump cl_published"]);
+            [.. NftText.SkipOwnSockets, .. strays.Select(static packets => $"{packets} return"), "fib daddr type local jump cl_published"]);
         NftText.Chain(text, "cl_output", "type nat hook output priority -100; policy accept;", ["fib daddr type local jump cl_published"]);
     }
 

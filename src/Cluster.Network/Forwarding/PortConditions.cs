@@ -13,14 +13,26 @@ internal sealed record PortConditions(ValueList<NodeInterface> Interfaces, strin
     /// <summary>Matches the packets of the node's own programs in the output hook.</summary>
     private const string FromNode = "iif 0";
 
+    /// <summary>
+    /// Matches, in the prerouting hook, a packet that comes neither from a container nor through the interface that has
+    /// its destination. A port on one address needs no <see cref="Interfaces"/> for that: the kernel knows its interface.
+    /// </summary>
+    public static string ArrivesElsewhere(string bridge) => $"iifname != \"{bridge}\" fib daddr . iif type != local ";
+
     /// <summary>Returns the rule once for each kind of first packet that may use the port.</summary>
     /// <param name="restrictions">Empty for a public port.</param>
     public IEnumerable<string> Apply(IpVersion ip, ValueList<PortRestriction> restrictions, string rule) =>
         restrictions.IsEmpty ? [rule] : Matches(ip, restrictions, ip.Name, [FromNode]).Select(match => match + rule);
 
     /// <summary>Returns the matches for the packets of translated flows that may go on, in both directions.</summary>
-    public IEnumerable<string> OfFlows(IpVersion ip, ValueList<PortRestriction> restrictions) =>
-        Matches(ip, restrictions, $"ct original {ip.Name}", [FromNode, "ct direction reply"]);
+    public IEnumerable<string> OfFlows(IpVersion ip, ValueList<PortRestriction> restrictions, bool hasLoopback)
+    {
+        string header = $"ct original {ip.Name}";
+        IEnumerable<string> matches = Matches(ip, restrictions, header, [FromNode, "ct direction reply"]);
+
+        // Replies to the loopback pass neither the forward nor the output hook.
+        return hasLoopback ? matches.Append($"{FromNode} {header} daddr {ip.Loopback} ") : matches;
+    }
 
     /// <summary>Returns the matches for packets to a socket of the node.</summary>
     public IEnumerable<string> OfInput(IpVersion ip, ValueList<PortRestriction> restrictions) =>

@@ -42,7 +42,7 @@ internal static class PrivatePortRules
                 from address in conditions.AddressesOf(ip, forward.Port.Restrictions)
                 select (address, forward.Port.Protocol, forward.Port.PublishedPort);
             text.Append(ip.Begin(HostTable));
-            BridgeRuleset.RenderPublished(text, [.. bypass.Rules(ip), .. rules]);
+            BridgeRuleset.RenderPublished(text, [.. bypass.Rules(ip), .. rules], strays: []);
             RuleSwapGuard.Render(text, ip, bypass, open);
             text.Append("}\n");
         }

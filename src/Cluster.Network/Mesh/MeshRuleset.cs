@@ -37,6 +37,9 @@ internal sealed record MeshRuleset(string Bridge, IPNetwork Subnet, IPAddress No
     /// </summary>
     private const string Disguise = "8000::";
 
+    /// <summary>The global and the unique local addresses, with <see cref="Disguise"/>.</summary>
+    private const string Disguised = "{ 7c00::/7, a000::/3 }";
+
     public static string Removal =>
         string.Concat(IpVersion.Known.Select(ip => ip.Remove(Table))) + $"table netdev {Table}\ndelete table netdev {Table}\n";
 
@@ -116,7 +119,7 @@ internal sealed record MeshRuleset(string Bridge, IPNetwork Subnet, IPAddress No
                 ? (string[])[]
                 : [
                     "ether daddr set ip6 daddr map @cl_remote_ipv6_tasks meta mark set 0 accept",
-                    $"ip6 daddr {{ 7c00::/7, a000::/3 }} ip6 daddr set ip6 daddr ^ {Disguise}"],
+                    $"ip6 daddr {Disguised} ip6 daddr set ip6 daddr ^ {Disguise}"],
             "ether daddr set meta mark map @cl_nodes meta mark set 0"]);
         NftText.Line(text, "}");
 
@@ -149,26 +152,25 @@ internal sealed record MeshRuleset(string Bridge, IPNetwork Subnet, IPAddress No
     public static string ChainOf(string protocol, MeshPort port) => $"cl_{protocol}_{port.Port}{(port.Restrictions.IsEmpty ? "" : "_private")}";
 
     /// <summary>
-    /// Ends the flows that were translated before a port was narrowed. To delete them would not do: the task's next packet
-    /// would open an outgoing flow to the same client.
+    /// Ends the flows that were translated before a port was narrowed or removed. To delete them would not do: the task's
+    /// next packet would open an outgoing flow to the same client.
     /// </summary>
     private void RenderPrivateFlows(StringBuilder text, RoutingMesh state)
     {
-        HashSet<(PortProtocol, int)> onLoopback = [.. state.LoopbackPorts.Select(port => (port.Protocol, port.Port))];
         List<string> rules = [];
-        foreach (var same in state.Ports.Where(port => !port.Restrictions.IsEmpty)
-            .GroupBy(port => (port.Protocol, port.Restrictions, HasLoopback: onLoopback.Contains((port.Protocol, port.Port))), port => port.Port))
+        foreach ((PortGuard guard, ValueList<IPAddress> here, ValueList<IPAddress> elsewhere) in state.Guards)
         {
-            string name = NftText.NameOf(same.Key.Protocol), chain = $"cl_flows_{name}_{same.First()}";
-            List<string> verdicts = [.. Conditions.OfFlows(Ip, same.Key.Restrictions).Select(match => match + "accept")];
-            if (same.Key.HasLoopback) verdicts.Add($"ct original {Ip.Name} daddr {Ip.Loopback} accept");
-            verdicts.Add(same.Key.Protocol == PortProtocol.Tcp ? "reject with tcp reset" : "reject");
-            NftText.Chain(text, chain, "", verdicts);
+            string tasks = string.Join(", ", here.Concat(elsewhere));
+            if (tasks.Length == 0) continue;
+            string name = NftText.NameOf(guard.Protocol), chain = $"cl_flows_{rules.Count}";
+            NftText.Chain(text, chain, "", [
+                .. Conditions.OfFlows(Ip, guard.Restrictions, guard.HasLoopback).Select(match => match + "accept"),
+                guard.Protocol == PortProtocol.Tcp ? "reject with tcp reset" : "reject"]);
 
             // nft cannot list a set of these ports, so consecutive ones become a range.
-            rules.AddRange(same.Index().GroupBy(port => port.Item - port.Index, port => port.Item)
+            rules.AddRange(guard.Ports.Index().GroupBy(port => port.Item - port.Index, port => port.Item)
                 .Select(range => range.Count() == 1 ? $"{range.First()}" : $"{range.First()}-{range.Last()}")
-                .Select(ports => $"meta l4proto {name} ct original proto-dst {ports} goto {chain}"));
+                .Select(ports => $"meta l4proto {name} ct original proto-dst {ports} ct reply {Ip.Name} saddr {{ {tasks} }} goto {chain}"));
         }
 
         if (rules.Count == 0) return;
@@ -176,10 +178,8 @@ internal sealed record MeshRuleset(string Bridge, IPNetwork Subnet, IPAddress No
         // The resets that these rules send belong to the same flows.
         NftText.Chain(text, "cl_private", "", ["tcp flags & rst == rst accept", .. rules]);
 
-        // Flows from the tunnel were checked by the node at which they entered, and other programs translate to other addresses.
-        string ingress = state.Network.Subnet.ToString();
-        string entered =
-            $"ct status dnat ct reply {Ip.Name} saddr {{ {Subnet}, {ingress} }} ct original {Ip.Name} daddr != {ingress} jump cl_private";
+        // Flows from the tunnel were checked by the node at which they entered.
+        string entered = $"ct status dnat ct original {Ip.Name} daddr != {state.Network.Subnet} jump cl_private";
         foreach (string hook in (string[])["forward", "output"])
             NftText.Chain(text, $"cl_private_{hook}", $"type filter hook {hook} priority filter; policy accept;", [entered]);
     }
@@ -197,16 +197,19 @@ internal sealed record MeshRuleset(string Bridge, IPNetwork Subnet, IPAddress No
             // A client may use the same source port towards several nodes, so each forwarding node gets its own
             // conntrack zone.
             $"iifname \"{Tunnel}\" {Ip.Name} daddr {ingress} ct original zone set @ll,80,16",
-            // For this node's connection to its own task through another node, the reply must not be delivered locally
-            // (for IPv4 see below).
+            // For this node's connection to its own task through another node, the reply must not be delivered locally.
+            // An IPv6 source changes here, because firewalld would drop the packet (for IPv4 see cl_arrive).
             .. Ip == IpVersion.V4
                 ? (string[])[]
                 : [$"iifname \"{Tunnel}\" ip6 daddr {ingress} fib saddr type local ip6 saddr set ip6 saddr ^ {Disguise}"]]);
         NftText.Chain(text, "cl_tunnel", "type nat hook prerouting priority dstnat; policy accept;", [
             $"iifname \"{Tunnel}\" {Ip.Name} daddr {ingress} ct mark set ether saddr map @cl_nodes",
             $"iifname \"{Tunnel}\" dnat to {Ip.Name} daddr . meta l4proto . th dport map @cl_open_ports"]);
+        string isReply = $"iifname \"{Bridge}\" ct direction reply ct original {Ip.Name} daddr {ingress}";
         NftText.Chain(text, "cl_arrive", "type filter hook prerouting priority dstnat + 10; policy accept;", [
-            $"iifname \"{Bridge}\" ct direction reply ct original {Ip.Name} daddr {ingress} meta mark set 0x{ReplyMark:x}",
+            $"{isReply} meta mark set 0x{ReplyMark:x}",
+            // No routing rule comes before the local table, so a reply to this node has another destination while it is routed.
+            .. Ip == IpVersion.V4 ? (string[])[$"{isReply} fib daddr type local ip daddr set {MeshTunnel.Gateway}"] : [],
             // The tunnel carries replies, and connections to open ports. Nothing else from it may reach this node or
             // its tasks.
             $"iifname != \"{Tunnel}\" accept",
@@ -230,13 +233,18 @@ internal sealed record MeshRuleset(string Bridge, IPNetwork Subnet, IPAddress No
         NftText.Chain(text, "cl_departures", "type filter hook postrouting priority mangle; policy accept;", [
             // The tunnel's MTU is smaller than the client and the task assume.
             $"oifname \"{Tunnel}\" tcp flags syn / syn,rst tcp option maxseg size set {LargestSegment}",
-            $"oifname \"{Tunnel}\" ct direction reply meta mark set ct mark"]);
+            $"oifname \"{Tunnel}\" ct direction reply meta mark set ct mark",
+            .. Ip == IpVersion.V4 ? (string[])[$"oifname \"{Tunnel}\" ip daddr {MeshTunnel.Gateway} ip daddr set ct original ip saddr"] : []]);
         NftText.Chain(text, "cl_postrouting", "type nat hook postrouting priority srcnat - 1; policy accept;", [
             $"oifname \"{Tunnel}\" {Ip.Name} saddr {{ {Ip.Loopback}, {Subnet} }} snat to {Node}",
             // The proxy's connections start from the device's address, which every node has.
             .. Ip == IpVersion.V4 ? (string[])[$"oifname \"{Tunnel}\" ip saddr {MeshTunnel.Own} snat to {Node}"] : [],
-            // A node that reaches its own task through this one would deliver the reply locally and never send it back.
-            // The nodes' IPv6 addresses are unknown, so for IPv6 that node handles the case itself.
-            .. Ip == IpVersion.V4 ? (string[])[$"oifname \"{Tunnel}\" ip saddr . ip daddr @cl_returning snat to {Node}"] : []]);
+            // A node of a released version that reaches its own task through this one would deliver the reply locally.
+            .. Ip == IpVersion.V4 ? (string[])[$"oifname \"{Tunnel}\" ip saddr . ip daddr @cl_returning snat to {Node}"] : [],
+            // A task sees its own node's real address. For IPv4 only the port changes: the kernel then also restores the
+            // address in an ICMP error that quotes a reply.
+            Ip == IpVersion.V4
+                ? $"iifname \"{Tunnel}\" fib saddr type local snat to ip saddr random"
+                : $"iifname \"{Tunnel}\" ip6 saddr {Disguised} snat to ip6 saddr ^ {Disguise}"]);
     }
 }

@@ -14,7 +14,7 @@ internal static class MeshTunnel
     private const int ReplyTable = 0x6d65, RulePriority = 500;
 
     /// <summary>No device has this address. The rules set the MAC address of packets on this route.</summary>
-    private static readonly IPAddress Gateway = IPAddress.Parse("169.254.77.1"), Ipv6Gateway = IPAddress.Parse("fe80::77:1");
+    public static readonly IPAddress Gateway = IPAddress.Parse("169.254.77.1"), Ipv6Gateway = IPAddress.Parse("fe80::77:1");
 
     /// <summary>
     /// The address of the device on every node. Without one, reverse path filtering (rp_filter) would drop all its

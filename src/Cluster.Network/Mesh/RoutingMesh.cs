@@ -19,6 +19,9 @@ internal sealed record RoutingMesh
     /// <summary>Ports that answer only on the node's loopback. No balancer sees them.</summary>
     public IReadOnlyList<MeshPort> LoopbackPorts { get; init; } = [];
 
+    /// <summary>The guards of the ports that are not public, each with the addresses of its tasks.</summary>
+    public IReadOnlyList<(PortGuard Guard, ValueList<IPAddress> Here, ValueList<IPAddress> Elsewhere)> Guards { get; init; } = [];
+
     /// <summary>The local task ports to which other nodes may send connections.</summary>
     public required IReadOnlyList<OpenPort> OpenPorts { get; init; }
 
@@ -27,7 +30,7 @@ internal sealed record RoutingMesh
 
     public required IReadOnlyList<RemoteTask> RemoteTasks { get; init; }
 
-    /// <summary>Pairs of a node's possible source address and a task on that same node.</summary>
+    /// <summary>Pairs of a possible source address of a node of a released version, and a task on that same node.</summary>
     public required IReadOnlyList<(IPAddress Node, IPAddress Task)> Returning { get; init; }
 
     /// <summary>Returns the mesh for connections over IPv6. That is independent of the version between the nodes.</summary>
@@ -36,6 +39,7 @@ internal sealed record RoutingMesh
         Network = Network with { Subnet = DualStack.Ingress },
         Ports = [.. Ports.Select(InIpv6)],
         LoopbackPorts = [.. LoopbackPorts.Select(InIpv6)],
+        Guards = [.. Guards.Select(one => (one.Guard, InIpv6(DualStack.Bridge, one.Here), InIpv6(DualStack.Ingress, one.Elsewhere)))],
         OpenPorts = [.. OpenPorts.Select(
             port => port with { Ingress = DualStack.Ingress.AddressOf(port.Ingress), Bridge = DualStack.Bridge.AddressOf(port.Bridge) })],
         RemoteTasks = [.. RemoteTasks.Select(task => task with { Address = DualStack.Ingress.AddressOf(task.Address) })],
@@ -55,7 +59,8 @@ internal sealed record RoutingMesh
 
     /// <summary>Returns null if no port is published.</summary>
     /// <param name="bridgeAddresses">The bridge addresses of the tasks attached on this node.</param>
-    public static RoutingMesh? Read(NetworkTable table, IReadOnlyDictionary<TaskId, IPAddress> bridgeAddresses)
+    public static RoutingMesh? Read(
+        NetworkTable table, IReadOnlyDictionary<TaskId, IPAddress> bridgeAddresses, IReadOnlyList<PortGuard>? guards = null)
     {
         if (table.Networks.FirstOrDefault(network => network.IsIngress) is not { } ingress) return null;
         ILookup<ServiceId, TaskEndpoint> tasks = table.Tasks.ToLookup(task => task.ServiceId);
@@ -92,16 +97,23 @@ internal sealed record RoutingMesh
             from port in service.Ports
             select new OpenPort(IngressAddress(task)!, PortProtocol.Tcp, port, bridgeAddresses[task.Id]));
         ILookup<NetworkAddress, NetworkAddress> sessions = table.Nodes.ToLookup(node => node.Address, node => node.SessionAddress);
+        HashSet<NetworkAddress> current = [.. table.Nodes.Where(node => node.AnswersProbes).Select(node => node.Address)];
+        ILookup<TaskId, TaskEndpoint> byId = table.Tasks.ToLookup(task => task.Id);
         RemoteTask[] remote = [.. RemoteTask.In(table, ingress).OrderBy(task => NetworkAddress.From(task.Address))];
         return new RoutingMesh
         {
             Network = ingress,
             Ports = [.. ports.OrderBy(port => port.Protocol).ThenBy(port => port.Port)],
             LoopbackPorts = [.. loopback.OrderBy(port => port.Protocol).ThenBy(port => port.Port)],
+            Guards = [
+                .. from guard in guards ?? []
+                   let own = guard.Tasks.SelectMany(id => byId[id]).ToList()
+                   select (guard, own.Where(IsHere).Select(AddressOf).ToValueList(), IngressAddresses(own.Where(IsRemote)))],
             OpenPorts = [.. open.Distinct()], // two published ports may lead to one
             Nodes = Underlay.OtherNodes(table),
             RemoteTasks = remote,
-            Returning = [.. remote.SelectMany(task => sessions[NetworkAddress.From(task.Node)].Append(NetworkAddress.From(task.Node))
+            Returning = [.. remote.Where(task => !current.Contains(NetworkAddress.From(task.Node)))
+                .SelectMany(task => sessions[NetworkAddress.From(task.Node)].Append(NetworkAddress.From(task.Node))
                 .Where(address => address.IsV4).Distinct().Select(node => (node.ToIPAddress(), task.Address)))],
         };
 

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Cluster.LabTests.Labs;
 using Cluster.LabTests.Network.Hosts;
+using Microsoft.Win32.SafeHandles;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -16,11 +17,16 @@ public sealed class PrivateNetworkTests(SmallLabFixture fixture, ITestOutputHelp
     private const int Allowed = 7003;
     private const int TcpRoute = 7004;
     private const int Public = 7005;
+    private const int OfContainer = 7006;
+
+    /// <summary>These are public in the first version only.</summary>
+    private const int ToLoopback = 7007;
+    private const int ToAllowList = 7008;
 
     /// <summary>Hosts are numbered from 1 on both networks.</summary>
     private static readonly string[] Hosts = ["m1", "w1", "w2"];
 
-    /// <summary>Sends its name and version over TCP and UDP on port 7, and over HTTP on port 80.</summary>
+    /// <summary>Sends its name and version over TCP and UDP on port 7, over HTTP on port 80, and for each message on port 8.</summary>
     private const string Server = """
         import os, signal, socket, threading
         signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
@@ -33,10 +39,12 @@ public sealed class PrivateNetworkTests(SmallLabFixture fixture, ITestOutputHelp
             with client:
                 if port == 80 and client.recv(65536):
                     client.sendall(b'HTTP/1.0 200 OK\r\n\r\n')
+                while port == 8 and client.recv(99):
+                    client.sendall(name)
                 client.sendall(name)
         datagrams = socket.socket(socket.AF_INET6, socket.SOCK_DGRAM)
         datagrams.bind(('::', 7))
-        for port in 7, 80:
+        for port in 7, 8, 80:
             threading.Thread(target=stream, args=(port,)).start()
         while True:
             datagrams.sendto(name, datagrams.recvfrom(99)[1])
@@ -100,14 +108,18 @@ public sealed class PrivateNetworkTests(SmallLabFixture fixture, ITestOutputHelp
             (await _stack.DeployAsync(FileOf("v1"))).OrThrow();
             await RespondsAsync("v1");
             (await lab.ClusterAsync("w1", ["network", "verify"], ct)).OrThrow();
+            await ReachesItsOwnTaskAsync();
+            await RunContainerAsync();
 
-            (await _stack.DeployAsync(FileOf("v2"))).OrThrow();
+            await NarrowsAsync(async () => (await _stack.DeployAsync(FileOf("v2"))).OrThrow());
             await RespondsAsync("v2");
 
             await lab.KillDaemonAsync("w1", ct);
             await RespondsAsync("v2");
             await lab.StartAsync("w1", ct);
             await RespondsAsync("v2");
+            await ExpectAsync(inside.Client, [inside.AddressesOf(2)[0]], OfContainer, "box-v1");
+            (await lab.ClusterAsync("w1", ["rm", "-f", "box"], ct)).OrThrow();
 
             // The private interface comes late, as that of a VPN does.
             await lab.RebootAsync("w1", ct);
@@ -117,8 +129,104 @@ public sealed class PrivateNetworkTests(SmallLabFixture fixture, ITestOutputHelp
             await RespondsAsync("v2");
         }
 
-        private string FileOf(string version) =>
-            $$"""
+        /// <summary>The site's node connects through the second network of another node.</summary>
+        private async Task ReachesItsOwnTaskAsync()
+        {
+            using NamespaceThread machine = await NamespaceThread.StartAsync("ask", lab.NamespaceOf("m1"));
+            await ExpectAsync(machine.Namespace, inside.AddressesOf(2), Public, "site");
+        }
+
+        private async Task RunContainerAsync()
+        {
+            IPAddress address = inside.AddressesOf(2)[0];
+            string port = $"{address}:{OfContainer}:7";
+            string[] options = ["--name", "box", "-e", "NAME=box-v1", "-p", port, "-p", $"{port}/udp"];
+            string[] run = ["run", "-d", .. options, "--entrypoint", "python3", "lab/python:3", "-c", Server];
+            (await lab.ClusterAsync("w1", run, ct)).OrThrow();
+            await ExpectAsync(inside.Client, [address], OfContainer, "box-v1");
+        }
+
+        /// <summary>The insider's connection shows that the task was not replaced.</summary>
+        private async Task NarrowsAsync(Func<Task> deploy)
+        {
+            using Socket insider = await HoldAsync(
+                inside,
+                SocketType.Stream,
+                new(inside.AddressesOf(1)[0], ToAllowList)
+            );
+            Socket[] strangers = await Task.WhenAll(
+                outside
+                    .AddressesOf(1)
+                    .Concat(outside.AddressesOf(2))
+                    .SelectMany(address =>
+                        (Task<Socket>[])
+                            [
+                                HoldAsync(outside, SocketType.Stream, new(address, ToLoopback)),
+                                HoldAsync(outside, SocketType.Dgram, new(address, ToLoopback)),
+                                HoldAsync(outside, SocketType.Stream, new(address, ToAllowList)),
+                            ]
+                    )
+            );
+            try
+            {
+                await deploy();
+                await _stack.BecomesAsync("the response to denied clients", "", async () =>
+                    string.Concat(
+                        await Task.WhenAll(
+                            strangers.Select(static flow => AskAgainAsync(flow, TimeSpan.FromSeconds(1)))
+                        )
+                    )
+                );
+                Assert.Equal("chat", await AskAgainAsync(insider, Eventually.Patience));
+            }
+            finally
+            {
+                Array.ForEach(strangers, static flow => flow.Dispose());
+            }
+        }
+
+        private async Task<Socket> HoldAsync(ExtraLan lan, SocketType type, IPEndPoint server)
+        {
+            Socket? socket = null;
+            await _stack.BecomesAsync($"{type} {server}", "chat", async () =>
+            {
+                socket?.Dispose();
+                socket = await Sockets.OpenAsync(lan.Client, type, server.Address);
+                try
+                {
+                    await socket.ConnectAsync(server, ct);
+                }
+                catch (SocketException e)
+                {
+                    return e.Message;
+                }
+
+                return await AskAgainAsync(socket, TimeSpan.FromSeconds(2));
+            });
+            return socket!;
+        }
+
+        /// <summary>Returns the response on an open flow, which is empty if there is none.</summary>
+        private static async Task<string> AskAgainAsync(Socket flow, TimeSpan limit)
+        {
+            using CancellationTokenSource timeout = new(limit, TimeProvider.System);
+            byte[] buffer = new byte[99];
+            try
+            {
+                await flow.SendAsync("?"u8.ToArray(), timeout.Token);
+                return System.Text.Encoding.UTF8.GetString(buffer, 0, await flow.ReceiveAsync(buffer, timeout.Token));
+            }
+            catch (Exception e) when (e is SocketException or OperationCanceledException)
+            {
+                return "";
+            }
+        }
+
+        private string FileOf(string version)
+        {
+            string address = version == "v1" ? "" : "127.0.0.1:";
+            string clients = version == "v1" ? "" : $",allow={inside.Subnet}";
+            return $$"""
                 x-server: &server
                   image: lab/python:3
                   entrypoint: [python3, -c, {{System.Text.Json.JsonSerializer.Serialize(Server)}}]
@@ -147,7 +255,14 @@ public sealed class PrivateNetworkTests(SmallLabFixture fixture, ITestOutputHelp
                     ports: ["{{Public}}:7", "{{Public}}:7/udp"]
                     x-cluster-routes: ["vault.test,port=80"]
                     deploy: {placement: {constraints: [node.hostname==m1]} }
+                  chat:
+                    <<: *server
+                    environment: {NAME: chat}
+                    ports: ["{{address}}{{ToLoopback}}:8", "{{address}}{{ToLoopback}}:7/udp"]
+                    x-cluster-routes: ["tcp:{{ToAllowList}},port=8{{clients}}"]
+                    deploy: {placement: {constraints: [node.hostname==w1]} }
                 """;
+        }
 
         private async Task PlugAsync(ExtraLan lan, byte host)
         {
@@ -188,11 +303,11 @@ public sealed class PrivateNetworkTests(SmallLabFixture fixture, ITestOutputHelp
         }
 
         private Task ExpectAsync(ExtraLan lan, byte host, int port, string expected) =>
-            _stack.BecomesAsync($"port {port} of host {host} on {lan.Device}", expected, async () =>
-                string.Join(
-                    ", ",
-                    (await AskAllAsync(lan, lan.AddressesOf(host), port)).Distinct(StringComparer.Ordinal)
-                )
+            ExpectAsync(lan.Client, lan.AddressesOf(host), port, expected);
+
+        private Task ExpectAsync(SafeFileHandle client, IPAddress[] addresses, int port, string expected) =>
+            _stack.BecomesAsync($"port {port} of {addresses[0]}", expected, async () =>
+                string.Join(", ", (await AskAllAsync(client, addresses, port)).Distinct(StringComparer.Ordinal))
             );
 
         /// <summary>Fails if a private service ever responds on the public network. Returns the number of rounds.</summary>
@@ -204,12 +319,14 @@ public sealed class PrivateNetworkTests(SmallLabFixture fixture, ITestOutputHelp
                     .Range(1, Hosts.Length)
                     .SelectMany(host => outside.AddressesOf((byte)host).Concat(inside.AddressesOf((byte)host))),
             ];
-            int[] ports = [Ingress, OnHost, Allowed, TcpRoute, 80];
+            int[] ports = [Ingress, OnHost, Allowed, TcpRoute, OfContainer, 80];
             using PeriodicTimer pace = new(TimeSpan.FromMilliseconds(500), TimeProvider.System);
             int rounds = 0;
             for (; !done.IsCancellationRequested && await pace.WaitForNextTickAsync(ct); rounds++)
             {
-                string[][] responses = await Task.WhenAll(ports.Select(port => AskAllAsync(outside, addresses, port)));
+                string[][] responses = await Task.WhenAll(
+                    ports.Select(port => AskAllAsync(outside.Client, addresses, port))
+                );
                 Assert.DoesNotContain(responses.SelectMany(static some => some), static text =>
                     text.Contains("-v", StringComparison.Ordinal)
                 );
@@ -218,18 +335,18 @@ public sealed class PrivateNetworkTests(SmallLabFixture fixture, ITestOutputHelp
             return rounds;
         }
 
-        private static Task<string[]> AskAllAsync(ExtraLan lan, IPAddress[] addresses, int port)
+        private static Task<string[]> AskAllAsync(SafeFileHandle client, IPAddress[] addresses, int port)
         {
             SocketType[] types = port is 80 or TcpRoute ? [SocketType.Stream] : [SocketType.Stream, SocketType.Dgram];
             return Task.WhenAll(
-                types.SelectMany(type => addresses.Select(address => AskAsync(lan, type, new(address, port))))
+                types.SelectMany(type => addresses.Select(address => AskAsync(client, type, new(address, port))))
             );
         }
 
         /// <summary>Returns the last line of the response, or why there is none.</summary>
-        private static async Task<string> AskAsync(ExtraLan lan, SocketType type, IPEndPoint server)
+        private static async Task<string> AskAsync(SafeFileHandle client, SocketType type, IPEndPoint server)
         {
-            using Socket socket = await Sockets.OpenAsync(lan.Client, type, server.Address);
+            using Socket socket = await Sockets.OpenAsync(client, type, server.Address);
             using CancellationTokenSource timeout = new(TimeSpan.FromSeconds(2), TimeProvider.System);
             byte[] buffer = new byte[4096];
             int length = 0;

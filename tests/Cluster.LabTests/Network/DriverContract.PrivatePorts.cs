@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Cluster.Agent.Networking;
 using Cluster.LabTests.Network.Hosts;
+using Cluster.Model.Addresses;
 using Cluster.Model.Objects;
 using Cluster.Model.Parsing;
 using Cluster.Model.Specs;
@@ -19,6 +20,7 @@ internal static partial class DriverContract
     private const int ForInsider = 8082;
     private const int ForOthers = 8083;
     private const int OnHost = 8084;
+    private const int OnAddress = 8085;
 
     private static async Task A_private_port_responds_on_its_network_only(TestCluster cluster)
     {
@@ -49,12 +51,18 @@ internal static partial class DriverContract
                         Restrictions = [port.Restriction!],
                     }),
             ],
+            BoundPorts =
+            [
+                .. from protocol in (PortProtocol[])[PortProtocol.Tcp, PortProtocol.Udp]
+                from address in (IPAddress[])[inside.AddressesOf(2)[0], IPAddress.Loopback]
+                select new LocalPort(protocol, TestCluster.TargetPort, OnAddress, NetworkAddress.From(address)),
+            ],
         };
         await host.Thread.RunAsync(() => host.Plane.AttachAsync(request, CancellationToken.None));
         await inside.PlugAsync(host.Thread, 2); // as a VPN does, after the port was published
         await host.MaintainAsync();
 
-        int[] all = [OnDevice, OnSubnets, ForInsider, ForOthers, OnHost];
+        int[] all = [OnDevice, OnSubnets, ForInsider, ForOthers, OnHost, OnAddress];
         SafeFileHandle outside = cluster.Client.Thread.Namespace;
         IPAddress[] privateAddresses = [.. inside.AddressesOf(1), .. inside.AddressesOf(2)];
         foreach ((int index, IPAddress address) in privateAddresses.Index())
@@ -67,6 +75,21 @@ internal static partial class DriverContract
         await RespondAsync(entry.Thread.Namespace, [.. inside.AddressesOf(1), IPAddress.Loopback], OnDevice);
         await RespondAsync(host.Thread.Namespace, inside.AddressesOf(2), OnSubnets, OnHost);
         await RespondAsync(host.PlaceOf(task), inside.AddressesOf(2), OnSubnets, OnHost);
+        await RespondAsync(host.PlaceOf(task), inside.AddressesOf(1), OnSubnets);
+        foreach (SafeFileHandle place in (SafeFileHandle[])[inside.Client, host.Thread.Namespace, host.PlaceOf(task)])
+        {
+            await RespondAsync(place, [inside.AddressesOf(2)[0]], OnAddress);
+        }
+
+        await RespondAsync(host.Thread.Namespace, [IPAddress.Loopback], OnAddress);
+        foreach ((IPAddress other, IPAddress own) in inside.AddressesOf(1).Zip(inside.AddressesOf(2)))
+        {
+            foreach (SocketType type in Types)
+            {
+                Assert.Equal($"node2 {own}", await Sockets.AskAsync(host.Thread.Namespace, type, other, OnSubnets));
+            }
+        }
+
         await Task.WhenAll(
             AreClosedAsync(outside, [.. cluster.Nodes.SelectMany(AddressesOf), .. privateAddresses], all),
             AreClosedAsync(inside.Client, privateAddresses, ForOthers),
@@ -90,7 +113,8 @@ internal static partial class DriverContract
         await using ExtraLan inside = await ExtraLan.StartAsync(1);
         ServiceEndpoint web = cluster.AddService("web", 50);
         string other = $"published={OnSubnets}"; // keeps the task on the fast path
-        await cluster.PublishAsync(web, PortsOf($"published={OnDevice}", other));
+        string[] ports = [$"published={OnDevice}", other];
+        await cluster.PublishAsync(web, PortsOf(ports));
         await cluster.StartTaskAsync(web, cluster.Nodes[1], 11);
         await inside.PlugAsync(cluster.Nodes[0].Thread, 1);
         await inside.PlugAsync(cluster.Nodes[1].Thread, 2);
@@ -121,6 +145,33 @@ internal static partial class DriverContract
             true,
             await Task.WhenAll(laterInsiders.Select(static flow => GoesOnAsync(flow, TimeSpan.FromSeconds(1))))
         );
+
+        // A port on the loopback keeps the nodes' own flows, and a removed port keeps none.
+        foreach (
+            string[] rest in (string[][])
+                [
+                    [$"published={OnDevice},address=127.0.0.1"],
+                    [],
+                ]
+        )
+        {
+            await cluster.PublishAsync(web, PortsOf(ports));
+            strangers = await VisitAsync(cluster.Client.Thread.Namespace, [.. cluster.Nodes.SelectMany(AddressesOf)]);
+            Socket[][] locals = await Task.WhenAll(
+                cluster.Nodes.Select(static node => VisitAsync(node.Thread.Namespace, [IPAddress.Loopback]))
+            );
+            await cluster.PublishAsync(web, PortsOf([other, .. rest]));
+            bool staysOpen = rest.Length > 0;
+            TimeSpan limit = staysOpen ? TimeSpan.FromMinutes(1) : TimeSpan.FromSeconds(1);
+            Task<bool[]> ofLocals = Task.WhenAll(
+                locals.SelectMany(static own => own).Select(flow => GoesOnAsync(flow, limit))
+            );
+            Assert.DoesNotContain(
+                true,
+                await Task.WhenAll(strangers.Select(static flow => GoesOnAsync(flow, TimeSpan.FromSeconds(1))))
+            );
+            Assert.DoesNotContain(!staysOpen, await ofLocals);
+        }
 
         static async Task<Socket[]> VisitAsync(SafeFileHandle place, IPAddress[] addresses) =>
             await Task.WhenAll(from type in Types from address in addresses select OpenAsync(place, type, address));

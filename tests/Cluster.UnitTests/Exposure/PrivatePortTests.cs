@@ -115,6 +115,15 @@ public sealed class PrivatePortTests
     }
 
     [Fact]
+    public void Nodes_can_tell_the_removal_of_the_last_port_from_that_of_the_service()
+    {
+        ServiceId id = _scene.AddService("db", 1, static spec => spec with { Ports = PortsOf("80:80") });
+        _scene.Update(id, static spec => spec with { Ports = [] });
+
+        Assert.Empty(Assert.IsType<ServiceEndpoint>(EndpointItems.Of(_scene.State, id)?.Content).PublishedPorts);
+    }
+
+    [Fact]
     public void A_host_port_waits_for_a_current_node_with_its_address()
     {
         NodeId node = AddNode(_scene, "a", Private);

@@ -99,6 +99,7 @@ public sealed class BridgeTests
             IPNetwork.Parse("172.31.240.0/20"), [new(PortProtocol.Tcp, 80, web, 8080), new(PortProtocol.Tcp, 80, web, 8081) { At = loopback }], []);
         Assert.Contains("type ipv4_addr . inet_service : ipv4_addr . inet_service\n\t\telements = { 127.0.0.1 . 80 : 172.31.240.5 . 8081 }", rules);
         Assert.Contains("dnat ip to ip daddr . tcp dport map @cl_tcp_bound\n\t\tdnat ip to tcp dport map @cl_tcp_ports", rules);
+        Assert.Contains("fib daddr . iif type != local ip daddr . meta l4proto . th dport { 127.0.0.1 . tcp . 80 } return", rules);
 
         const string json = """
             {"nftables": [{"map": {"name": "tcp_bound", "elem": [[{"concat": ["127.0.0.1", 80]}, {"concat": ["172.31.240.5", 8081]}]]}}]}

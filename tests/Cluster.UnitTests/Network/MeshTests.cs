@@ -121,6 +121,7 @@ public sealed class MeshTests
         RoutingMesh state = RoutingMesh.Read(table with { Nodes = [table.Nodes[0], two, table.Nodes[2]] }, Here)!;
         Assert.Contains((IPAddress.Parse("198.51.100.2"), IPAddress.Parse("10.255.1.2")), state.Returning);
         Assert.Contains((IPAddress.Parse("192.0.2.2"), IPAddress.Parse("10.255.1.2")), state.Returning);
+        Assert.Empty(RoutingMesh.Read(table with { Nodes = [table.Nodes[0], two with { AnswersProbes = true }] }, Here)!.Returning);
     }
 
     [Fact]

@@ -94,7 +94,11 @@ internal static class EndpointItems
 
     private static ServiceEndpoint? EndpointOf(ServiceRecord? service)
     {
-        if (service is null || (service.Spec.Networks.IsEmpty && service.PublishedPorts.IsEmpty)) return null;
+        if (service is null) return null;
+
+        // Nodes end the connections of a removed port, and let those of a removed service finish.
+        bool hadPorts = service.PreviousSpec is { Ports.IsEmpty: false };
+        if (service.Spec.Networks.IsEmpty && service.PublishedPorts.IsEmpty && !hadPorts) return null;
         return new()
         {
             Id = service.Id,

@@ -92,8 +92,6 @@ internal abstract class RouteQueryCommand : CliCommand
 /// <summary><c>route ls</c>: lists the routes, and warns of everything that keeps one from working.</summary>
 internal sealed class RouteListCommand : RouteQueryCommand
 {
-    private const string Table = "{{.Route}}\t{{.Protocols}}\t{{.Service}}\t{{.Answer}}\t{{.DNS}}\t{{.Certificate}}";
-
     private static readonly ListFormat Format = new(
         [
             new("ID", "ROUTE"), new("Route", "ROUTE"), new("Protocols", "PROTOCOLS"), new("Service", "SERVICE"),
@@ -102,7 +100,7 @@ internal sealed class RouteListCommand : RouteQueryCommand
             new("Issuer", "ISSUER"),
             new("NotAfter", "NOT AFTER"), new("Definition", "DEFINITION"), new("Allow", "ALLOW"),
         ],
-        Table);
+        "{{.Route}}\t{{.Protocols}}\t{{.Service}}\t{{.Answer}}\t{{.DNS}}\t{{.Certificate}}");
 
     private readonly Option<string> _format;
     private readonly Option<bool> _quiet;
@@ -121,10 +119,8 @@ internal sealed class RouteListCommand : RouteQueryCommand
         bool isQuiet = flags.GetValue(_quiet);
         ListRoutesResponse all =
             await daemon.CallAsync(() => daemon.Routes.ListRoutesAsync(new() { AskNodes = !isQuiet }, daemon.Soon(ct)));
-        string? format = flags.GetValue(_format);
-        bool showsAllow = format is null && !isQuiet && all.Routes.Any(static listed => listed.Route.ToModel().AllowLists().Any());
         await Format.WriteAsync(
-            Output, showsAllow ? "table " + Table + "\t{{.Allow}}" : format, isQuiet, await DescribeAsync(flags, all, all.Routes, !isQuiet, ct));
+            Output, flags.GetValue(_format), isQuiet, await DescribeAsync(flags, all, all.Routes, !isQuiet, ct));
         await Output.FlushAsync(ct);
         IEnumerable<string> warnings = all.Routes.Where(static listed => listed.CertificateError.Length > 0)
             .Select(static listed => $"the certificate of {listed.Route.Host}: {listed.CertificateError}").Distinct()

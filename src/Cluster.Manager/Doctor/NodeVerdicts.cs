@@ -112,7 +112,7 @@ internal static class NodeVerdicts
 
     /// <summary>Encrypted networks have a path of their own, which the nodes on them probe all the time.</summary>
     /// <param name="report">The node's report on its paths.</param>
-    /// <param name="peers">The nodes that should answer.</param>
+    /// <param name="peers">The nodes that should respond.</param>
     public static Finding? CheckEncryptedNetworks(PathReport report, IEnumerable<NodeRecord> peers)
     {
         IEnumerable<NodeId> broken = report

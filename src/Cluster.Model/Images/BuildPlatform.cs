@@ -79,7 +79,7 @@ public sealed record BuildPlatform(string Architecture, string Variant = "")
         return platforms.Values.ToArray();
     }
 
-    /// <summary>Whether a processor of this platform runs programs of the other, which may be an older variant.</summary>
+    /// <summary>Whether a CPU of this platform runs programs of the other, which may be an older variant.</summary>
     public bool Runs(BuildPlatform other) =>
         string.Equals(Architecture, other.Architecture, StringComparison.Ordinal)
         && string.CompareOrdinal(other.Variant, Variant) <= 0;

@@ -22,7 +22,7 @@ internal static class PortSpecValidator
             .FirstOrDefault(static error => error is not null);
     }
 
-    /// <summary>A number may be published on several addresses, and leads to the same tasks in the same way on all of them.</summary>
+    /// <summary>A number may be published on several addresses, and forwards to the same tasks in the same way on all of them.</summary>
     private static ClusterError? ValidateSameNumber(PortSpec[] same)
     {
         if (same.Length == 1) return null;

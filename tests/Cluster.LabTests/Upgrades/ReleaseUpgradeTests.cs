@@ -13,6 +13,7 @@ namespace Cluster.LabTests.Upgrades;
 /// volume and a secret writes. No request fails, no container is started again, and until the last manager is upgraded every node could go back.
 /// A route keeps its certificate, a replicated volume keeps its data and snapshot, and every node ends up with today's proxy.
 /// A release and a rollback with data that began before the upgrade finish after it, and the old command line still works.
+/// A worker of the release keeps a private port closed.
 /// </summary>
 [Collection(ReleaseLabCollection.Name)]
 public sealed class ReleaseUpgradeTests(ReleaseLabFixture fixture, ITestOutputHelper output)
@@ -78,12 +79,18 @@ public sealed class ReleaseUpgradeTests(ReleaseLabFixture fixture, ITestOutputHe
         Assert.Equal(releasedLevel, await manager.FeatureLevelAsync(LimitOfCall, ct));
         Assert.Equal(before, await ListAsync(lab, ct));
 
+        // Workers do not hold the feature level back, so one of the release can meet a private port.
+        await UpgradeAsync(lab.Workers[0], released);
         await UpgradeAsync(last, today);
         await Eventually.HoldsAsync("the cluster is at today's feature level", Limit, async token =>
         {
             var level = await manager.FeatureLevelAsync(LimitOfCall, token);
             return level == FeatureLevels.Supported ? null : $"{level}";
         }, ct);
+        var vault = new UpgradedPrivatePort(lab, lab.Workers[0], ct);
+        await vault.AssertClosedOnWorkerAsync();
+        await UpgradeAsync(lab.Workers[0], today);
+        await vault.AssertOpenOnWorkerAsync();
         await AllNodesRunAsync(lab, route, today, ct);
         await load.IsAnsweredAsync(ct);
         var report = await load.StopAsync();

@@ -48,6 +48,16 @@ public sealed class HostAddresses
         ];
     }
 
+    /// <summary>Returns the addresses that other machines can reach only through another device than their own.</summary>
+    internal static HashSet<IPAddress> FloatingOf(RouteSocket routes) =>
+        [
+            .. from link in routes.Links()
+            where link is { Name: "lo" } or { Kind: "dummy" }
+            join own in routes.AddressesOfDevices() on link.Index equals own.Index
+            where !IPAddress.IsLoopback(own.Address)
+            select own.Address,
+        ];
+
     private static bool IsInternal(string device) =>
         device is "lo" or NodeDevices.Bridge or NodeDevices.Mesh || Encryption.InnerAddress.IsDeviceName(device);
 

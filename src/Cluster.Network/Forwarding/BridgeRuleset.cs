@@ -15,6 +15,9 @@ internal sealed record BridgeRuleset(string Bridge, MeshBypass Uncaught, int Tun
 {
     public const string Table = "cluster_nat";
 
+    /// <summary>A port on one of these addresses is open through every device, as in released versions.</summary>
+    public HashSet<IPAddress> Floating { get; init; } = [];
+
     public static string Removal =>
         string.Concat(IpVersion.Known.Select(ip => ip.Remove(Table))) + InternalRules.Removal + TeamFirewallRules.Removal;
 
@@ -69,8 +72,8 @@ internal sealed record BridgeRuleset(string Bridge, MeshBypass Uncaught, int Tun
         ];
         (IPAddress? At, PortProtocol Protocol, int Port)[] ports =
             [.. byProtocol.SelectMany(static own => own).Select(static forward => (forward.At, forward.Protocol, forward.Port))];
-        IEnumerable<string> strays =
-            NftText.ToPorts(ip, ports.Where(static port => port.At is not null)).Select(packets => PortConditions.ArrivesElsewhere(Bridge) + packets);
+        IEnumerable<string> strays = NftText.ToPorts(ip, ports.Where(port => port.At is not null && !Floating.Contains(port.At)))
+            .Select(packets => PortConditions.ArrivesElsewhere(Bridge) + packets);
         RenderPublished(text, [.. Uncaught.Rules(ip), .. published], strays);
         RuleSwapGuard.Render(text, ip, Uncaught, ports);
         NftText.Chain(text, "cl_postrouting", "type nat hook postrouting priority srcnat; policy accept;", [

@@ -66,7 +66,8 @@ internal sealed class PortForwards(BridgeRuleset ruleset, Func<IpVersion, IReadO
     {
         if (_current is not null && before.ToHashSet().SetEquals(after)) return;
         Forget(); // unknown until the kernel has taken it
-        string rules = ruleset.Render(subnet, after, outside(IpVersion.V4));
+        HashSet<IPAddress> floating = after.Exists(static forward => forward.At is not null) ? HostAddresses.FloatingOf(routes) : [];
+        string rules = (ruleset with { Floating = floating }).Render(subnet, after, outside(IpVersion.V4));
         if (DeviceSettings.HasIpv6)
         {
             rules += ruleset.Render(

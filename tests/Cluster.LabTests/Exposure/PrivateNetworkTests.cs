@@ -119,6 +119,8 @@ public sealed class PrivateNetworkTests(SmallLabFixture fixture, ITestOutputHelp
             await lab.StartAsync("w1", ct);
             await RespondsAsync("v2");
             await ExpectAsync(inside.Client, [inside.AddressesOf(2)[0]], OfContainer, "box-v1");
+            CommandResult routes = await lab.ClusterAsync(["route", "ls", "--format", "{{.Route}} {{.Allow}}"], ct);
+            Assert.Contains($"tcp:{ToAllowList} {inside.Subnet}", routes.Output, StringComparison.Ordinal);
             (await lab.ClusterAsync("w1", ["rm", "-f", "box"], ct)).OrThrow();
 
             // The private interface comes late, as that of a VPN does.

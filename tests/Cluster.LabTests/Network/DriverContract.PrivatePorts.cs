@@ -41,6 +41,9 @@ internal static partial class DriverContract
             )
         );
         TaskEndpoint task = await cluster.StartTaskAsync(web, host, 11);
+        IPAddress floating = IPAddress.Parse("198.18.9.9");
+        await host.Thread.RunScriptAsync($"ip address add {floating}/32 dev lo");
+        await cluster.Client.RouteAsync(floating, host.Address);
         NetworkRequest request = TestNode.Request(task) with
         {
             HostPorts =
@@ -54,7 +57,7 @@ internal static partial class DriverContract
             BoundPorts =
             [
                 .. from protocol in (PortProtocol[])[PortProtocol.Tcp, PortProtocol.Udp]
-                from address in (IPAddress[])[inside.AddressesOf(2)[0], IPAddress.Loopback]
+                from address in (IPAddress[])[inside.AddressesOf(2)[0], IPAddress.Loopback, floating]
                 select new LocalPort(protocol, TestCluster.TargetPort, OnAddress, NetworkAddress.From(address)),
             ],
         };
@@ -82,6 +85,7 @@ internal static partial class DriverContract
         }
 
         await RespondAsync(host.Thread.Namespace, [IPAddress.Loopback], OnAddress);
+        await RespondAsync(outside, [floating], OnAddress);
         foreach ((IPAddress other, IPAddress own) in inside.AddressesOf(1).Zip(inside.AddressesOf(2)))
         {
             foreach (SocketType type in Types)

@@ -1,6 +1,7 @@
 using Cluster.Control.Membership;
 using Cluster.Control.NodeFailures;
 using Cluster.Control.Problems;
+using Cluster.Model.Addresses;
 using Cluster.Model.Objects;
 using Cluster.Model.Parsing;
 using Cluster.Model.Specs;
@@ -94,9 +95,7 @@ internal sealed class DrawnCluster
             RunFor(TimeSpan.FromSeconds(45));
         }
 
-        RunUntil(() =>
-            Living.All(node => State.TasksOfNode(node.Id).All(static task => task.Status.State >= TaskState.Running))
-        );
+        RunUntil(HaveTasksStarted);
         DeclareLocalImage();
         AgentNode victim = ChooseVictim();
 
@@ -110,6 +109,11 @@ internal sealed class DrawnCluster
         }
 
         RunFor(_random.Between(1, 5));
+        if (_random.OneIn(10))
+        {
+            PublishPrivately(victim);
+        }
+
         RunUntil(IsLeaderInformed);
         return victim;
     }
@@ -212,6 +216,33 @@ internal sealed class DrawnCluster
             node.Machine.CanGetImage = image => image != local || sources.Any(static source => source.IsRunning);
         }
     }
+
+    /// <summary>The port's interface is on this node, and perhaps on one other.</summary>
+    private void PublishPrivately(AgentNode owner)
+    {
+        NodeInterface device = new("eth1", [NetworkAddress.Parse("192.0.2.1")]);
+        AgentNode second = _random.OneIn(2) ? _random.Pick(Living) : owner;
+        foreach (AgentNode node in (AgentNode[])[owner, second])
+        {
+            node.Change(node.Description with { Interfaces = [device] });
+            RunUntil(() => !State.GetNode(node.Id)!.Description.Interfaces.IsEmpty);
+        }
+
+        World.Workload.CreateService(
+            new()
+            {
+                Name = "private",
+                Replicas = 1,
+                Container = new() { Image = "web:1" },
+                Ports = PortSyntax.Parse($"{device.Name}:9000:80").Value,
+            }
+        );
+        RunFor(TimeSpan.FromSeconds(15));
+        RunUntil(HaveTasksStarted);
+    }
+
+    private bool HaveTasksStarted() =>
+        Living.All(node => State.TasksOfNode(node.Id).All(static task => task.Status.State >= TaskState.Running));
 
     private bool HearsAllManagers() =>
         World.Leader is not null

@@ -105,7 +105,11 @@ internal sealed class ForecastTrial(DrawnCluster cluster)
     {
         string name = service.Spec.Name;
         int kept = before.Intersect(after).Count();
-        Require($"whether {name} loses a task", forecast is not null, kept < before.Length);
+        bool losesAddress =
+            before.Length > 0
+            && service.Spec.Ports.Any(static port => port.Restriction is not null)
+            && cluster.Living.All(static node => node.Description.Interfaces.IsEmpty);
+        Require($"whether {name} is affected", forecast is not null, kept < before.Length || losesAddress);
         if (forecast is null)
         {
             return;
@@ -127,6 +131,8 @@ internal sealed class ForecastTrial(DrawnCluster cluster)
         bool isEffectTrue = forecast.Effect switch
         {
             ServiceEffect.Stops => after.Length == 0,
+            ServiceEffect.Unreachable => after.Length > 0 && losesAddress,
+            _ when losesAddress => false,
             ServiceEffect.Degraded => after.Length > 0 && after.Length < before.Length,
             ServiceEffect.Interrupted => kept == 0 && after.Length >= before.Length,
             _ => kept > 0 && after.Length >= before.Length,

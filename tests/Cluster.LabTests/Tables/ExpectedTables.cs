@@ -62,7 +62,8 @@ internal sealed class ExpectedTables(
             yield return Row("node: route", task.Address);
             yield return Row("node: rules netdev cluster_mesh remote_tasks", task.Address, node);
             yield return Row("node: rules netdev cluster_mesh remote_ipv6_tasks", overIpv6, node);
-            if (!isIpv6) yield return Row("node: rules ip cluster_mesh returning", task.Address, node);
+            bool needsReturn = host.IsBeforeLevelFour || NodeOf(task).IsBeforeLevelFour;
+            if (!isIpv6 && needsReturn) yield return Row("node: rules ip cluster_mesh returning", task.Address, node);
             if (hasIpvs) yield return Row("node: ipvs", task.Address);
         }
 

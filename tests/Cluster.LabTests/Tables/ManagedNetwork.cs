@@ -7,7 +7,8 @@ namespace Cluster.LabTests.Tables;
 
 /// <summary>A node as the managers know it.</summary>
 /// <param name="Keys">For encrypted networks, the newest last.</param>
-internal sealed record ManagedNode(string Host, string Id, string Address, IReadOnlyList<string> Keys);
+/// <param name="IsBeforeLevelFour">Whether it runs 0.1 or 0.2.</param>
+internal sealed record ManagedNode(string Host, string Id, string Address, IReadOnlyList<string> Keys, bool IsBeforeLevelFour);
 
 /// <summary>Who is on a network, with the address there; a service may have none.</summary>
 internal sealed record ManagedEndpoint(string Id, string NodeId, string Address, string Ipv6Address);
@@ -37,7 +38,8 @@ internal sealed partial record ManagedNetwork(
         [.. (await InspectAsync(lab, ["node", "inspect", .. lab.Hosts], ct)).Select(node => new ManagedNode(
             Text(node["Spec"]!["Name"]), Text(node["ID"]),
             Text(node["Status"]!["DataPathAddr"]).Replace("fd00:99::", "10.99.0.", StringComparison.Ordinal),
-            [.. (node["Description"]!["EncryptionKeys"]?.AsArray() ?? []).Select(Text)]))];
+            [.. (node["Description"]!["EncryptionKeys"]?.AsArray() ?? []).Select(Text)],
+            Text(node["Description"]!["Engine"]!["EngineVersion"]) is ['0', '.', '1' or '2', '.', ..]))];
 
     private static async Task<IEnumerable<JsonNode>> InspectAsync(Lab lab, IEnumerable<string> command, CancellationToken ct) =>
         JsonNode.Parse((await lab.ClusterAsync(command, ct)).OrThrow().Output)!.AsArray()!;

@@ -43,6 +43,7 @@ public sealed partial class NetworkDriver
     /// <summary>An interface that is made anew has the same addresses, but the proxy knows it by its index.</summary>
     private void FollowInterfaces()
     {
+        _bridge.FollowAddresses();
         if (ReadInterfaces() != _interfaces)
         {
             ApplyMesh();

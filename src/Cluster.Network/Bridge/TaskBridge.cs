@@ -59,6 +59,11 @@ internal sealed class TaskBridge
         if (_bridge.Find(_routes) is not null) Ensure();
     }
 
+    public void FollowAddresses()
+    {
+        if (_forwards.IsOutdated()) Restore();
+    }
+
     /// <summary>
     /// Switches forwarding on again if another program has switched it off, and returns those IP versions. The rules are
     /// rewritten first, because they must now confine forwarding to containers.

@@ -13,6 +13,9 @@ internal sealed class PortForwards(BridgeRuleset ruleset, Func<IpVersion, IReadO
 {
     private List<PortForward>? _current;
 
+    /// <summary>The node's floating addresses, as the rules know them.</summary>
+    private HashSet<IPAddress> _floating = [];
+
     /// <summary>This component's tables in the kernel. Empty while they are unknown.</summary>
     public IReadOnlyList<string> Tables { get; private set; } = [];
 
@@ -34,6 +37,9 @@ internal sealed class PortForwards(BridgeRuleset ruleset, Func<IpVersion, IReadO
             && !wanted.Exists(own => own.Protocol == forward.Protocol && own.Port == forward.Port && Equals(own.At, forward.At))), .. wanted];
         Apply(subnet, before, after);
     }
+
+    /// <summary>Whether the node has gained or lost a floating address since the rules were written.</summary>
+    public bool IsOutdated() => _current is not null && !_floating.SetEquals(FloatingFor(_current));
 
     /// <summary>Ensures that the table exists, with its current forwards.</summary>
     public void Ensure(IPNetwork subnet)
@@ -62,12 +68,15 @@ internal sealed class PortForwards(BridgeRuleset ruleset, Func<IpVersion, IReadO
 
     private static List<PortForward> Read() => Nftables.ReadTable(BridgeRuleset.Table) is { } json ? [.. NftState.Parse(json)] : [];
 
+    private HashSet<IPAddress> FloatingFor(List<PortForward> forwards) =>
+        forwards.Exists(static forward => forward.At is not null) ? HostAddresses.FloatingOf(routes) : [];
+
     private void Apply(IPNetwork subnet, List<PortForward> before, List<PortForward> after)
     {
         if (_current is not null && before.ToHashSet().SetEquals(after)) return;
         Forget(); // unknown until the kernel has taken it
-        HashSet<IPAddress> floating = after.Exists(static forward => forward.At is not null) ? HostAddresses.FloatingOf(routes) : [];
-        string rules = (ruleset with { Floating = floating }).Render(subnet, after, outside(IpVersion.V4));
+        _floating = FloatingFor(after);
+        string rules = (ruleset with { Floating = _floating }).Render(subnet, after, outside(IpVersion.V4));
         if (DeviceSettings.HasIpv6)
         {
             rules += ruleset.Render(

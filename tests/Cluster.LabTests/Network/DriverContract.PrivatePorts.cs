@@ -42,7 +42,6 @@ internal static partial class DriverContract
         );
         TaskEndpoint task = await cluster.StartTaskAsync(web, host, 11);
         IPAddress floating = IPAddress.Parse("198.18.9.9");
-        await host.Thread.RunScriptAsync($"ip address add {floating}/32 dev lo");
         await cluster.Client.RouteAsync(floating, host.Address);
         NetworkRequest request = TestNode.Request(task) with
         {
@@ -63,6 +62,7 @@ internal static partial class DriverContract
         };
         await host.Thread.RunAsync(() => host.Plane.AttachAsync(request, CancellationToken.None));
         await inside.PlugAsync(host.Thread, 2); // as a VPN does, after the port was published
+        await host.Thread.RunScriptAsync($"ip address add {floating}/32 dev lo");
         await host.MaintainAsync();
 
         int[] all = [OnDevice, OnSubnets, ForInsider, ForOthers, OnHost, OnAddress];

@@ -108,7 +108,7 @@ internal sealed class ImageBuilder(
             }
             catch (Exception e) when (e is StepFailedException or RuntimeException or ImageFormatException)
             {
-                await SayAsync($"[Warning] the image is built without {platform}, which no node needs: {e.Message}");
+                scope.Client.Warn($"the image is built without {platform}, which no node needs: {e.Message}");
             }
         }
 
@@ -117,11 +117,9 @@ internal sealed class ImageBuilder(
 
         async Task AddAsync(BuildPlatform platform, ImageBuild build)
         {
-            await SayAsync($"Platform {platform}");
+            await scope.Client.PrintAsync(Encoding.UTF8.GetBytes($"Platform {platform}\n"), ct);
             results.Add((platform, await build.DoAsync(ct)));
         }
-
-        Task SayAsync(string line) => scope.Client.PrintAsync(Encoding.UTF8.GetBytes(line + "\n"), ct);
     }
 
     private ImageBuild Plan(BuildScope scope, Dockerfile dockerfile, BuildPlatform? platform)

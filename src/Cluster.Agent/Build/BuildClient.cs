@@ -25,6 +25,10 @@ internal sealed class BuildClient(
 
     private readonly Dictionary<string, IReadOnlyList<Registry>> _logins = new(StringComparer.Ordinal);
 
+    public List<string> Warnings { get; } = [];
+
+    public void Warn(string warning) => Warnings.Add(warning);
+
     public Task BeginStepAsync(BuildStep step, CancellationToken ct)
     {
         if (!start.Interactive) return SayAsync($"Step {step.Number}/{step.Count} : {step.Instruction}", ct);

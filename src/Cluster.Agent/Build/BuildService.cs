@@ -30,7 +30,7 @@ internal sealed class BuildService(
                 BuildClient client = new(start, requestStream, responseStream, files, findNewestAsync);
                 string digest = await builder.BuildAsync(request, client, containers, ct);
                 foreach (string name in request.Names) containers.Events.Tell(ObjectEvent.OfImage("tag", digest, name));
-                return new BuildImageResponse { Digest = digest };
+                return new BuildImageResponse { Digest = digest, Warnings = { client.Warnings } };
             });
         }
         catch (StepFailedException e)

@@ -40,6 +40,9 @@ public interface IBuildClient
 
     Task PrintAsync(ReadOnlyMemory<byte> output, CancellationToken ct);
 
+    /// <summary>Reports with the result what the image lacks.</summary>
+    void Warn(string warning);
+
     /// <summary>Writes files of the client as a tar archive, which may hold more than was asked for.</summary>
     /// <param name="directory">The client's name of a directory; empty: the context.</param>
     /// <param name="paths">Paths or patterns; none: all files.</param>

@@ -108,6 +108,7 @@ internal sealed class StackBuilder(CliContext context, DaemonConnection daemon, 
     {
         BuildImageResponse end = await RunAsync(build, await FindRequiredPlatformsAsync(build, ct), ct);
         if (end.Error.Length > 0) throw new CliException($"the image of service {build.Service} was not built, so nothing was deployed: {end.Error}");
+        foreach (string warning in end.Warnings) await context.Error.WriteLineAsync($"warning: service {build.Service}: {warning}");
         _manager ??= daemon.Manager;
         return _manager == daemon.Manager ? end.Digest : throw new CliException(
             $"manager {_manager} was lost with the images that it had built, so nothing was deployed: run the command again");

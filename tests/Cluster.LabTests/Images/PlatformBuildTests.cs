@@ -124,7 +124,7 @@ public sealed class PlatformBuildTests(SmallLabFixture fixture, ITestOutputHelpe
 
         // The base image lacks s390x, which no node has.
         warned = (await DeployAsync("linux/386, linux/s390x, linux/arm64/v8, linux/amd64", ct)).Errors;
-        Assert.Contains("the image is built without linux/s390x", warned, StringComparison.Ordinal);
+        Assert.Contains("mixed_app: the image is built without linux/s390x", warned, StringComparison.Ordinal);
         Assert.Equal(tasks, await RunningTasksAsync(ct));
         return await DigestAsync(ct);
     }
@@ -142,7 +142,7 @@ public sealed class PlatformBuildTests(SmallLabFixture fixture, ITestOutputHelpe
             """;
         await File.WriteAllTextAsync(PathOf("stack.yml"), stack, ct);
         return (
-            await _lab.ClusterAsync(["stack", "deploy", "--build", "-c", PathOf("stack.yml"), "mixed"], ct)
+            await _lab.ClusterAsync(["stack", "deploy", "--build", "--quiet", "-c", PathOf("stack.yml"), "mixed"], ct)
         ).OrThrow();
     }
 

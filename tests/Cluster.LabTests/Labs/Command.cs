@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text;
 
 namespace Cluster.LabTests.Labs;
 
@@ -25,17 +26,27 @@ internal static class Command
         using var process = Process.Start(start) ?? throw new InvalidOperationException($"{program} did not start");
         await process.StandardInput.BaseStream.WriteAsync(input, ct);
         process.StandardInput.Close();
+        StringBuilder output = new(), errors = new();
         try
         {
-            var output = process.StandardOutput.ReadToEndAsync(ct);
-            var errors = process.StandardError.ReadToEndAsync(ct);
-            await process.WaitForExitAsync(ct);
-            return new CommandResult(Describe(start), process.ExitCode, (await output).TrimEnd(), (await errors).TrimEnd());
+            await Task.WhenAll(
+                CollectAsync(process.StandardOutput, output, ct), CollectAsync(process.StandardError, errors, ct), process.WaitForExitAsync(ct));
+            return new CommandResult(Describe(start), process.ExitCode, output.ToString().TrimEnd(), errors.ToString().TrimEnd());
         }
         catch (OperationCanceledException)
         {
             process.Kill(entireProcessTree: true);
-            throw new TimeoutException($"'{Describe(start)}' took too long and was killed");
+            throw new TimeoutException($"'{Describe(start)}' took too long and was killed. It had printed:\n{output}\n{errors}".TrimEnd());
+        }
+    }
+
+    /// <summary>What has been read stays in the text after a cancellation.</summary>
+    private static async Task CollectAsync(StreamReader stream, StringBuilder text, CancellationToken ct)
+    {
+        var buffer = new char[4096];
+        for (int count; (count = await stream.ReadAsync(buffer, ct)) > 0;)
+        {
+            text.Append(buffer, 0, count);
         }
     }
 

@@ -86,7 +86,7 @@ internal sealed class FaultyCluster(Lab lab, CancellationToken ct) : IAsyncDispo
 
                 if (leader == third)
                 {
-                    await lab.HealAsync(_leader, _cutOff, token);
+                    await HealAsync();
                     await CutOffAManagerAsync(leader);
                 }
 
@@ -94,7 +94,7 @@ internal sealed class FaultyCluster(Lab lab, CancellationToken ct) : IAsyncDispo
             },
             ct
         );
-        await lab.HealAsync(_leader, _cutOff, ct);
+        await HealAsync();
     }
 
     /// <param name="moreMemory">The command that the alert about the memory kill has named.</param>
@@ -209,12 +209,26 @@ internal sealed class FaultyCluster(Lab lab, CancellationToken ct) : IAsyncDispo
         await QuorumState.IsWholeAsync(lab, ct);
     }
 
+    /// <summary>
+    /// Blocks only TCP. Lost probes would be a second problem, broken-path, which is due at nearly the same time.
+    /// </summary>
     private async Task CutOffAManagerAsync(string leader)
     {
         _leader = leader;
         _cutOff = leader == "m3" ? "m2" : "m3";
-        await lab.CutAsync(_leader, _cutOff, ct);
+        await ChangeSwitchAsync(
+            $$"""
+            add table bridge managers
+            add chain bridge managers forward { type filter hook forward priority 0; }
+            add rule bridge managers forward iifname {{_leader}} oifname {{_cutOff}} ip protocol tcp drop
+            add rule bridge managers forward iifname {{_cutOff}} oifname {{_leader}} ip protocol tcp drop
+            """
+        );
     }
+
+    private Task HealAsync() => ChangeSwitchAsync("delete table bridge managers");
+
+    private async Task ChangeSwitchAsync(string rules) => (await lab.ExecuteAsync("lan", ["nft", rules], ct)).OrThrow();
 
     private async Task OpenSiteAsync()
     {

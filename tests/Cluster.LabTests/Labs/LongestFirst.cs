@@ -10,9 +10,9 @@ public sealed class LongestFirst : ITestCollectionOrderer
     [
         Import.ImportTests.Collection,
         QuorumLabCollection.Name, StackLabCollection.Name, ManualLabCollection.Name, ReleaseLabCollection.Name, ClientLabCollection.Name,
-        Volumes.VolumeLabCollection.Name, Routes.RouteLabCollection.Name, Doctor.DoctorTests.Name, Ssh.SshTests.Collection,
-        Problems.ProblemAlertTests.Name, Of<Recovery.BackupFailureTests>(), Of<Recovery.RestoreDrillTests>(), Of<Recovery.DisasterRecoveryTests>(),
-        Scopes.TeamDataTests.Name, SmallLabCollection.Name, ImageLabCollection.Name, Tour.QuickStartTests.Collection,
+        Volumes.VolumeLabCollection.Name, Routes.RouteLabCollection.Name, SmallLabCollection.Name, Ssh.SshTests.Collection,
+        Of<Recovery.BackupFailureTests>(), Problems.ProblemAlertTests.Name, Of<Recovery.DisasterRecoveryTests>(), Of<Recovery.RestoreDrillTests>(),
+        Scopes.TeamDataTests.Name, Doctor.DoctorTests.Name, ImageLabCollection.Name, Tour.QuickStartTests.Collection,
         Of<Tour.Ipv6LabTests>(), Of<Network.DriverContractTests>(), Of<Network.FastPathContractTests>(),
         Packages.PackagedBinaryTests.Collection, Containers.EngineCollection.Name, Of<Network.Firewalls.HostFirewallTests>(),
     ];

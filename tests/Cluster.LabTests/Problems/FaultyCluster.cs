@@ -210,25 +210,29 @@ internal sealed class FaultyCluster(Lab lab, CancellationToken ct) : IAsyncDispo
     }
 
     /// <summary>
-    /// Blocks only TCP. Lost probes would be a second problem, broken-path, which is due at nearly the same time.
+    /// Resets TCP connections, and lets the rest pass. Lost probes would also raise broken-path, and an agent that gets
+    /// no response from the leader gives up only when its node is about to be marked as down.
     /// </summary>
     private async Task CutOffAManagerAsync(string leader)
     {
         _leader = leader;
         _cutOff = leader == "m3" ? "m2" : "m3";
-        await ChangeSwitchAsync(
+        string address = Lab.AddressOf(leader);
+        await ChangeFirewallAsync(
             $$"""
-            add table bridge managers
-            add chain bridge managers forward { type filter hook forward priority 0; }
-            add rule bridge managers forward iifname {{_leader}} oifname {{_cutOff}} ip protocol tcp drop
-            add rule bridge managers forward iifname {{_cutOff}} oifname {{_leader}} ip protocol tcp drop
+            add table ip fault
+            add chain ip fault input { type filter hook input priority 0; }
+            add chain ip fault output { type filter hook output priority 0; }
+            add rule ip fault input ip saddr {{address}} tcp flags & rst == 0 reject with tcp reset
+            add rule ip fault output ip daddr {{address}} tcp flags & rst == 0 reject with tcp reset
             """
         );
     }
 
-    private Task HealAsync() => ChangeSwitchAsync("delete table bridge managers");
+    private Task HealAsync() => ChangeFirewallAsync("delete table ip fault");
 
-    private async Task ChangeSwitchAsync(string rules) => (await lab.ExecuteAsync("lan", ["nft", rules], ct)).OrThrow();
+    private async Task ChangeFirewallAsync(string rules) =>
+        (await lab.ExecuteAsync(_cutOff, ["nft", rules], ct)).OrThrow();
 
     private async Task OpenSiteAsync()
     {

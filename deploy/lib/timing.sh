@@ -3,7 +3,7 @@
 
 phase_times=()
 phase_began=0
-phase_cpu_times=$(head -n 1 /proc/stat)
+read -r phase_cpu_times </proc/stat
 
 # Prints the state of the machine during this phase, which tells a slow test from a slow or full machine.
 describe_machine() {
@@ -22,7 +22,7 @@ describe_machine() {
 end_phase() {
     phase_times+=("$(printf '%6d s  %-10s  %s%s' $((SECONDS - phase_began)) "$1" "$(describe_machine)" "${2:+ ($2)}")")
     phase_began=$SECONDS
-    phase_cpu_times=$(head -n 1 /proc/stat)
+    read -r phase_cpu_times </proc/stat
 }
 
 print_phase_times() {

@@ -45,20 +45,24 @@ to_manual() {
         }'
 }
 
-# write_pages SOURCE DIRECTORY VERSION: the pages of docs/ as cluster-manual(7), their index, cluster-install(7) and so on. All commands, and the
-# options of clusterd, have pages of sections 1 and 8.
+# write_pages SOURCE DIRECTORY VERSION: the pages of docs/ as cluster-manual(7), their index, cluster-install(7), cluster-guide-deploy(7)
+# and so on. All commands, and the options of clusterd, have pages of sections 1 and 8.
 write_pages() {
-    local file name
-    for file in "$1"/*.md; do
-        name=$(basename "$file" .md)
+    local file path name
+    for file in "$1"/*.md "$1"/*/*.md; do
+        path=${file#"$1"/}
+        name=${path%.md}
+        name=${name%/README}
+        name=${name//\//-}
         case $name in commands | clusterd) continue ;; README) name=manual ;; esac
-        markdown_to_manual "cluster-$name" "$3" <"$file" | gzip -9n >"$2/cluster-$name.7.gz"
+        markdown_to_manual "cluster-$name" "$3" "$(dirname "$path")" <"$file" | gzip -9n >"$2/cluster-$name.7.gz"
     done
 }
 
-# markdown_to_manual PAGE VERSION: what docs/ has of Markdown on stdin, roff on stdout. The first column of a table becomes what a list explains.
+# markdown_to_manual PAGE VERSION FOLDER: what docs/ has of Markdown on stdin, roff on stdout.
+# The first column of a table becomes what a list explains.
 markdown_to_manual() {
-    sed 's/\\\([|<>*_]\)/\1/g; s/\\/\\e/g' | awk -v page="$1" -v version="$2" '
+    sed 's/\\\([|<>*_]\)/\1/g; s/\\/\\e/g' | awk -v page="$1" -v version="$2" -v folder="$3" '
         # The manual page that a link leads to; nothing for a place in the same page.
         function target(link, name, place) {
             if (link ~ /:\/\//) return " <" link ">"
@@ -66,6 +70,9 @@ markdown_to_manual() {
             name = link
             sub(/\.md.*/, "", name)
             if (link ~ /^#/) return ""
+            if (!sub(/^\.\.\//, "", name) && folder != ".") name = folder "/" name
+            sub(/\/README$/, "", name)
+            gsub(/\//, "-", name)
             if (name == "commands") return " (" (place ~ /^cluster/ ? place : "cluster") "(1))"
             if (name == "clusterd") return " (clusterd(8))"
             return " (cluster-" (name == "README" ? "manual" : name) "(7))"

@@ -48,10 +48,12 @@ apt install ./cluster.deb
 ! archive/install 2>refusal || fail "the archive was installed over the package"
 grep -qF 'the Debian package is installed' refusal || fail "the archive is refused for another reason: $(cat refusal)"
 zcat /usr/share/man/man1/cluster-service-create.1.gz | grep -qxF '.B \-\-replicas <replicas>' || fail "the manual has no --replicas"
-for page in man1/cluster-service-ls.1 man7/cluster-manual.7 man7/cluster-networks.7; do
+for page in man1/cluster-service-ls.1 man7/cluster-manual.7 man7/cluster-networks.7 man7/cluster-guide.7 man7/cluster-runbooks-dead-node.7; do
     zcat "/usr/share/man/$page.gz" | grep -q '^.SH NAME' || fail "the manual has no page $page"
 done
-[[ -e /usr/share/doc/cluster/quickstart.md && -e /usr/share/doc/cluster/images/dashboard.png ]] || fail "the package lacks pages of docs/"
+for file in quickstart.md guide/deploy.md runbooks/dead-node.md images/dashboard.png; do
+    [[ -e /usr/share/doc/cluster/$file ]] || fail "the package lacks docs/$file"
+done
 grep -q '^npm package @xterm/xterm ' /usr/share/doc/cluster/npm-licences.txt || fail "the package lacks the licence of xterm.js"
 [[ -e /usr/share/man/man8/clusterd.8.gz ]] || fail "the unit names a manual that is not there"
 grep -qx 'LimitCORE=0:infinity' /lib/systemd/system/clusterd.service || fail "the unit lets a process that holds keys leave core dumps"

@@ -17,7 +17,6 @@ public sealed class QuickStartTests(SmallLabFixture fixture, ITestOutputHelper o
     {
         ["sudo deploy/lab up"] = nameof(LabFixture),
         ["sudo deploy/lab shell m1"] = nameof(LabFixture),
-        ["cluster node init ssh://a ssh://b ssh://c"] = nameof(Ssh.SshTests),
     };
 
     [Fact]

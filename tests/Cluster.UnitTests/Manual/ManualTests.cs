@@ -40,12 +40,13 @@ public sealed partial class ManualTests
     public void Pages_link_to_pages_only() => Assert.Empty(
         from page in Page.In(Directory)
         from link in page.Links
-        where link.StartsWith("../", StringComparison.Ordinal)
+        where !link.Contains("://", StringComparison.Ordinal)
+        where !TargetOf(page, link).StartsWith($"{Directory}/", StringComparison.Ordinal)
         select $"{page.Path}: {link}");
 
     [Fact]
     public void The_index_has_every_page() => Assert.Equal(
-        Page.In(Directory).Select(static page => Path.GetFileName(page.Path)).Where(static name => name != "README.md"),
+        Page.In(Directory).Select(static page => Path.GetRelativePath(Directory, page.Path)).Where(static name => name != "README.md"),
         new Page(Index).Links.Where(static link => link.EndsWith(".md", StringComparison.Ordinal)).Distinct().Order(StringComparer.Ordinal));
 
     [Fact]
@@ -115,9 +116,16 @@ public sealed partial class ManualTests
     private static bool Leads(Page page, string link)
     {
         string[] parts = link.Split('#', 2);
-        string target = parts[0].Length == 0 ? page.Path : Path.Join(Path.GetDirectoryName(page.Path), parts[0]);
-        string file = Path.GetRelativePath(Sources.Root, Path.GetFullPath(target, Sources.Root));
+        string file = TargetOf(page, link);
         return Path.Exists(Path.Combine(Sources.Root, file)) && (parts.Length == 1 || new Page(file).Anchors.Contains(parts[1]));
+    }
+
+    /// <summary>The file that a link names, from the root of the repository.</summary>
+    private static string TargetOf(Page page, string link)
+    {
+        string path = link.Split('#')[0];
+        string target = path.Length == 0 ? page.Path : Path.Join(Path.GetDirectoryName(page.Path), path);
+        return Path.GetRelativePath(Sources.Root, Path.GetFullPath(target, Sources.Root));
     }
 
     private static IEnumerable<string> NamesIn(string file, Regex name) =>

@@ -29,7 +29,8 @@ public static class QuorumRules
                 "this manager reaches no leader",
                 rejection
                     ?? "a majority of the managers must be up and able to reach each other; "
-                        + "until then containers keep running, but nothing is changed or repaired",
+                        + "until then containers keep running, but nothing is changed or repaired, "
+                        + "and tasks stop if their replicated volume loses a replica",
                 "cluster debug raft"
             )
             .Problem;

@@ -58,7 +58,7 @@ internal static class DaemonCommand
         };
         Option<string> metrics = new("--metrics-addr")
         {
-            Description = "HOST:PORT on which to serve Prometheus metrics, without authentication, such as 0.0.0.0:2378 (default: disabled)",
+            Description = "HOST:PORT on which to serve Prometheus metrics, without authentication, such as 10.0.0.1:2378 (default: disabled)",
             DefaultValueFactory = _ => "",
         };
         Option<string> containers =
@@ -82,19 +82,19 @@ internal static class DaemonCommand
         Option<string> dockerAddress = new("--docker-addr")
         {
             Description = "HOST:PORT on which a manager serves Docker's API over TLS to users with certificates ('cluster "
-                + "cert issue'), subject to their roles, such as 0.0.0.0:2376 (default: disabled)",
+                + "cert issue'), subject to their roles, such as 10.0.0.1:2376 (default: disabled)",
             DefaultValueFactory = _ => "",
         };
         Option<string> dashboard = new("--dashboard-addr")
         {
             Description = "HOST:PORT on which a manager serves the dashboard over TLS to users with certificates ('cluster "
-                + "cert issue --browser'), subject to their roles, such as 0.0.0.0:2379 (default: disabled)",
+                + "cert issue --browser'), subject to their roles, such as 10.0.0.1:2379 (default: disabled)",
             DefaultValueFactory = _ => "",
         };
         Option<string> webhook = new("--git-webhook-addr")
         {
             Description = "HOST:PORT on which a manager receives signed webhooks over HTTP for stacks that follow Git, such as "
-                + "0.0.0.0:2380 (default: disabled)",
+                + "10.0.0.1:2380 (default: disabled)",
             DefaultValueFactory = _ => "",
         };
         foreach (Option<string> address in (Option<string>[])[metrics, dockerAddress, dashboard, webhook])

@@ -75,7 +75,7 @@ public sealed class ReferenceTests
     public void Simulation_refers_to_nothing_that_does_io(string file) =>
         Assert.Empty(ReferencesOf(file).Except([.. AllowedForSimulation, "Testing"]));
 
-    /// <summary>The consensus that the benchmarks compare the own one with; docs/decisions.md says why it is not used.</summary>
+    /// <summary>The consensus that the benchmarks compare the own one with; the README of Cluster.Raft says why it is not used.</summary>
     [Fact]
     public void DotNext_is_only_measured()
     {

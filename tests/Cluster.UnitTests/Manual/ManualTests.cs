@@ -67,7 +67,7 @@ public sealed partial class ManualTests
     {
         string[] files =
         [
-            .. from row in new Page("docs/how-it-works.md").AllRows
+            .. from row in new Page("src/READING.md").AllRows
                let names = Page.CodeIn(row[0]).ToArray()
                from name in names
                select Path.Join("src", Path.GetDirectoryName(names[0]), Path.GetFileName(name)),

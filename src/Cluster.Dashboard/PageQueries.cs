@@ -45,7 +45,7 @@ internal static class PageQueries
     /// </summary>
     private static async Task<JsonNode> ServiceAsync(ClusterConnection daemon, string service, CancellationToken ct)
     {
-        JsonObject spec = ServiceJson.Of((await daemon.GetServiceAsync(service, ct)).Service.Spec.ToModel());
+        JsonObject spec = ServiceJson.Of((await daemon.GetServiceAsync(service, ct)).ToModelInEffect().Spec);
         spec.Remove("Routes");
         DifferenceJson.WithoutPasswords(spec["Labels"]);
         DifferenceJson.WithoutPasswords(spec["TaskTemplate"]?["ContainerSpec"]?["Labels"]);

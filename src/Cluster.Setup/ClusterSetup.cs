@@ -36,7 +36,7 @@ internal sealed class ClusterSetup(CliContext context, SetupOptions options, Ini
         CheckContext(name, first);
         _problems.AddRange(SetupRules.FindConflicts(hosts, nodes));
         ClusterSpec spec = first.IsMember ? await KeepSettingsAsync(ct) : request.Spec;
-        CheckEncryption(hosts, spec);
+        CheckVersions(hosts, spec);
         await _problems.ThrowIfAnyAsync(HostChecks.Unchanged);
         await checks.ChooseAddressesAsync(hosts, first.IsMember ? [first.Ssh] : [], nodes, ct);
         await _problems.ThrowIfAnyAsync(HostChecks.Unchanged);
@@ -103,17 +103,31 @@ internal sealed class ClusterSetup(CliContext context, SetupOptions options, Ini
     private async Task<ClusterSpec> KeepSettingsAsync(CancellationToken ct)
     {
         await context.Error.WriteLineAsync("the first host manages a cluster already, which keeps its settings");
-        return (await _managers.GetClusterAsync(ct)).Spec;
+        ClusterSpec kept = (await _managers.GetClusterAsync(ct)).Spec;
+        if (request.Spec.Production && !kept.Production)
+        {
+            _problems.Add("that cluster has no production defaults: leave out --production, and run 'cluster node update --production' afterwards");
+        }
+
+        return kept;
     }
 
-    /// <summary>An older daemon would drop the setting without a word.</summary>
-    private void CheckEncryption(IReadOnlyList<NewHost> hosts, ClusterSpec spec)
+    /// <summary>An older daemon would drop these settings without a word.</summary>
+    private void CheckVersions(IReadOnlyList<NewHost> hosts, ClusterSpec spec)
     {
         foreach (NewHost host in hosts.Where(host => spec.EncryptTraffic && !host.IsMember))
         {
             if (host.Version is { FeatureLevel: < FeatureLevels.Third } old)
             {
                 _problems.Add($"version {old} cannot encrypt all traffic: use a newer one, or --encrypt-traffic=false");
+            }
+        }
+
+        foreach (NewHost host in hosts.Where(host => spec.Production && !host.IsMember))
+        {
+            if (host.Version is { FeatureLevel: < FeatureLevels.Fourth } old)
+            {
+                _problems.Add($"version {old} is too old for --production: use a newer one");
             }
         }
     }

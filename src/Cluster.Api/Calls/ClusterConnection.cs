@@ -107,7 +107,8 @@ public abstract class ClusterConnection(TimeProvider time, IIdSource ids) : IDis
         return await SendAsync(request);
 
         Task<DeployStackResponse> SendAsync(DeployStackRequest sent) =>
-            ChangeAsync(id => Control.DeployStackAsync(new(sent) { RequestId = id }, Soon(ct)), static response => response.InProgress, ct);
+            ChangeAsync(
+                id => Control.DeployStackAsync(new(sent) { RequestId = id, AsksAgain = true }, Soon(ct)), static response => response.InProgress, ct);
     }
 
     /// <summary>Shows the user what the managers have remarked on a change, if this connection has a terminal.</summary>

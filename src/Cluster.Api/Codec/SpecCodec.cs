@@ -98,6 +98,7 @@ public static class SpecCodec
         TrailingLogEntries = model.TrailingLogEntries,
         Restore = model.Restore?.ToProto(),
         EncryptTraffic = model.EncryptsTraffic,
+        Production = model.Production,
         ProblemDiskPercent = model.ProblemLimits.DiskPercent,
         ProblemOverdueAfterTicks = model.ProblemLimits.OverdueAfter.Ticks,
         ProblemMaintenanceTimeoutTicks = model.ProblemLimits.MaintenanceTimeout.Ticks,
@@ -124,6 +125,7 @@ public static class SpecCodec
             TrailingLogEntries = proto.TrailingLogEntries,
             Restore = proto.Restore?.ToModel(),
             EncryptsTraffic = proto.EncryptTraffic,
+            Production = proto.Production,
             ProblemLimits = new(
                 proto.ProblemDiskPercent, new TimeSpan(proto.ProblemOverdueAfterTicks), new TimeSpan(proto.ProblemMaintenanceTimeoutTicks),
                 new TimeSpan(proto.ProblemEventDurationTicks)),

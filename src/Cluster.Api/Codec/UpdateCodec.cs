@@ -18,6 +18,8 @@ public static class UpdateCodec
             MonitorTicks = model.Monitor.Ticks,
             MaxFailureRatio = model.MaxFailureRatio,
             Order = model.Order.ToProto(),
+            StopFirstStated = model.IsStopFirstStated,
+            PauseStated = model.IsPauseStated,
             Strategy = model.Strategy.ToProto(),
             Steps = { model.Steps },
         };
@@ -34,11 +36,25 @@ public static class UpdateCodec
         Monitor = proto.HasMonitorTicks ? TimeSpan.FromTicks(proto.MonitorTicks) : UpdatePolicy.DefaultMonitor,
         MaxFailureRatio = proto.MaxFailureRatio,
         Order = proto.Order.ToModel("order"),
+        IsStopFirstStated = proto.StopFirstStated,
+        IsPauseStated = proto.PauseStated,
         ProgressDeadline = proto.HasProgressDeadlineTicks ? TimeSpan.FromTicks(proto.ProgressDeadlineTicks) : null,
         Strategy = proto.Strategy.ToModel("strategy"),
         Steps = [.. proto.Steps],
         Pause = proto.HasPauseTicks ? TimeSpan.FromTicks(proto.PauseTicks) : null,
     };
+
+    /// <summary>Returns the service for display, with the policies that are in effect. It must not be sent back.</summary>
+    public static ServiceRecord ToModelInEffect(this V1.GetServiceResponse response)
+    {
+        ServiceRecord service = response.Service.ToModel();
+        ServiceSpec spec = service.Spec with
+        {
+            Update = response.UpdateInEffect?.ToModel() ?? service.Spec.Update,
+            Rollback = response.RollbackInEffect?.ToModel() ?? service.Spec.Rollback,
+        };
+        return service with { Spec = spec };
+    }
 
     public static V1.UpdateStatus ToProto(this UpdateStatus model) => new()
     {

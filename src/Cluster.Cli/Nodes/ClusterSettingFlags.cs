@@ -6,6 +6,8 @@ namespace Cluster.Cli.Nodes;
 /// <summary>The flags for cluster-wide settings, at init and in later updates.</summary>
 internal sealed class ClusterSettingFlags
 {
+    private const int ProductionCopies = 2;
+
     private readonly Option<string> _certificateExpiry =
         new("--cert-expiry") { Description = "Validity period of new node certificates, such as 2160h (default: 2160h)" };
     private readonly Option<string> _heartbeat =
@@ -83,6 +85,13 @@ internal sealed class ClusterSettingFlags
         Arity = ArgumentArity.ZeroOrOne,
     };
 
+    private readonly Option<bool> _production = new("--production")
+    {
+        Description = "Use safe defaults: encrypted traffic, 2 copies of volumes, HTTPS redirects, rollback on failure, start-first without "
+            + "data, snapshots before migrations, limited job retries and a weekly drill; refuse undeclared data mounts (true or false)",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
+
     private readonly Option<string[]> _externalCas =
         new("--external-ca") { Description = ExternalCaSyntax.Help + "; 'none': the managers sign certificates", Arity = ArgumentArity.OneOrMore };
 
@@ -92,7 +101,7 @@ internal sealed class ClusterSettingFlags
     }
 
     public IReadOnlyList<Option> All =>
-        [_autolock, _autoRebalance, _certificateExpiry, _heartbeat, _encryptTraffic, _historyLimit, _externalCas, _volumeCopies,
+        [_production, _autolock, _autoRebalance, _certificateExpiry, _heartbeat, _encryptTraffic, _historyLimit, _externalCas, _volumeCopies,
             _volumeCopiesEvery, _volumeFailoverTimeout, _logRetention, _logRetentionSize,
             _problemDiskPercent, _problemOverdueAfter, _problemMaintenanceTimeout, _problemEventDuration];
 
@@ -100,7 +109,11 @@ internal sealed class ClusterSettingFlags
     public bool? Autolock(ParseResult flags) => IsGiven(_autolock, flags) ? flags.GetValue(_autolock) : null;
 
     /// <summary>Returns whether traffic is to be encrypted, or null to leave it unchanged.</summary>
-    public bool? EncryptTraffic(ParseResult flags) => IsGiven(_encryptTraffic, flags) ? flags.GetValue(_encryptTraffic) : null;
+    public bool? EncryptTraffic(ParseResult flags) =>
+        IsGiven(_encryptTraffic, flags) ? flags.GetValue(_encryptTraffic) : Production(flags) == true ? true : null;
+
+    /// <summary>Returns whether production defaults are to be used, or null to leave that unchanged.</summary>
+    public bool? Production(ParseResult flags) => IsGiven(_production, flags) ? flags.GetValue(_production) : null;
 
     /// <summary>Returns the flags that were given.</summary>
     public IReadOnlyList<Option> GivenIn(ParseResult flags) => [.. All.Where(option => IsGiven(option, flags))];
@@ -110,6 +123,8 @@ internal sealed class ClusterSettingFlags
     {
         if (flags.GetValue(_certificateExpiry) is { } expiry) spec.CertificateExpiryTicks = Duration(_certificateExpiry, expiry);
         if (flags.GetValue(_heartbeat) is { } heartbeat) spec.HeartbeatPeriodTicks = Duration(_heartbeat, heartbeat);
+        if (Production(flags) is { } isProduction) spec.Production = isProduction;
+        if (Production(flags) == true) spec.VolumeCopies = Math.Max(spec.VolumeCopies, ProductionCopies);
         if (Autolock(flags) is { } autolock) spec.Autolock = autolock;
         if (EncryptTraffic(flags) is { } encrypts) spec.EncryptTraffic = encrypts;
         if (flags.GetValue(_historyLimit) is { } limit) spec.TaskHistoryLimit = limit;

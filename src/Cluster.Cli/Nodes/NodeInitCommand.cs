@@ -69,6 +69,7 @@ internal sealed class NodeInitCommand : CliCommand
         if (flags.GetValue(_rootKey) is { } key) request.RootKeyPkcs8 = PemFile.ReadKey(key);
         if (await _ssh.TryRunAsync(Context, flags, request, ct)) return;
         if (request.ForceNewCluster) RefuseOthers(flags);
+        if (spec.Production) await Production.ProductionSupport.RequireAsync(daemon, ct);
         if (spec.EncryptTraffic) await Encryption.EncryptionSupport.RequireAsync(daemon, ct);
         await HostWarnings.WriteAsync(Context, daemon, ct);
         InitResponse response = await daemon.CallAsync(() => daemon.Node.InitAsync(request, cancellationToken: ct));

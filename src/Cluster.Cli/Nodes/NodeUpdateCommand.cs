@@ -1,4 +1,6 @@
 using Cluster.Api.V1;
+using Cluster.Backups.Drills;
+using Cluster.Cli.Production;
 using Cluster.Client.Nodes;
 
 namespace Cluster.Cli.Nodes;
@@ -16,6 +18,8 @@ internal sealed class NodeUpdateCommand : CliCommand
     private readonly Option<bool> _wait;
     private readonly Option<TimeSpan?> _timeout = TimeoutFlag.Create();
     private readonly ClusterSettingFlags _settings;
+    private readonly Option<bool> _dryRun;
+    private readonly Option<bool> _yes;
     private readonly Argument<string?> _node;
 
     public NodeUpdateCommand(CliContext context)
@@ -30,6 +34,8 @@ internal sealed class NodeUpdateCommand : CliCommand
         _wait = Switch("--wait", "With --availability drain: wait until no tasks run on the node");
         Add(_timeout);
         _settings = new ClusterSettingFlags(this);
+        _dryRun = Switch("--dry-run", "Without NODE: check the settings and show their effects, but change nothing");
+        _yes = Switch("--yes", "With --production: do not prompt for confirmation");
         ValueNotNeededSince(NodeInitCommand.SnapshotsBySize, "--max-snapshots", "--snapshot-interval");
         _node = Added(new Argument<string?>("NODE")
         {
@@ -46,6 +52,7 @@ internal sealed class NodeUpdateCommand : CliCommand
             if (ofCluster.Count > 0) throw new CliException(
                 $"{ofCluster[0].Name} is a setting of the whole cluster, not of node {node}: "
                     + "give it in a separate 'cluster node update', without NODE");
+            if (flags.GetValue(_dryRun)) throw new CliException($"--dry-run is for the settings of the cluster, not of node {node}");
             return UpdateNodeAsync(node, flags, daemon, ct);
         }
 
@@ -62,12 +69,24 @@ internal sealed class NodeUpdateCommand : CliCommand
 
     private async Task UpdateClusterAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
-        await ClusterChange.ApplyAsync(daemon, spec => _settings.ApplyTo(spec, flags), ct);
+        if (flags.GetValue(_dryRun))
+        {
+            await SettingsPreview.WriteAsync(Context, await SettingsPreview.ReadAsync(daemon, Change, ct));
+            await Output.WriteLineAsync("The settings are valid. Nothing was changed.");
+            return;
+        }
+
+        if (_settings.Production(flags) is not null)
+            await SettingsPreview.ConfirmAsync(Context, await SettingsPreview.ReadAsync(daemon, Change, ct), flags.GetValue(_yes), ct);
+        await ClusterChange.ApplyAsync(daemon, Change, ct);
         await Output.WriteLineAsync("Cluster updated.");
+        if (_settings.Production(flags) == true) await WeeklyDrill.EnsureAsync(daemon, Context, ct);
         if (_settings.Autolock(flags) == true) await UnlockKeyNotice.WriteAsync(daemon, Output, ct);
         if (_settings.EncryptTraffic(flags) is not { } encrypts) return;
         await Output.FlushAsync(ct);
         await new Encryption.EncryptionWaiter(Context, daemon).WaitAsync(encrypts, flags.GetValue(_timeout), ct);
+
+        void Change(ClusterSpec spec) => _settings.ApplyTo(spec, flags);
     }
 
     private async Task UpdateNodeAsync(string name, ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -116,7 +135,11 @@ internal static class ClusterChange
     /// <param name="daemon">Any manager.</param>
     /// <param name="change">The change, applied to the latest settings.</param>
     /// <param name="ct">Cancels the call.</param>
-    public static Task ApplyAsync(DaemonConnection daemon, Action<ClusterSpec> change, CancellationToken ct) => NewestVersion.ChangeAsync(async () =>
+    public static Task ApplyAsync(DaemonConnection daemon, Action<ClusterSpec> change, CancellationToken ct) =>
+        SendAsync(daemon, change, isDryRun: false, ct);
+
+    public static Task<UpdateClusterResponse> SendAsync(
+        DaemonConnection daemon, Action<ClusterSpec> change, bool isDryRun, CancellationToken ct) => NewestVersion.ChangeAsync(async () =>
     {
         ClusterInfo cluster = (await daemon.CallAsync(() => daemon.Control.GetClusterAsync(new GetClusterRequest(), daemon.Soon(ct)))).Cluster;
         change(cluster.Spec);
@@ -130,7 +153,7 @@ internal static class ClusterChange
             throw new CliException(Model.FeatureLevels.TooLow("traffic cannot be encrypted").Message);
         if (cluster.Spec.LogRetention is not null && cluster.FeatureLevel < Model.FeatureLevels.Third)
             throw new CliException(Model.FeatureLevels.TooLow("the log retention cannot change").Message);
-        UpdateClusterRequest request = new() { Version = cluster.Meta.Version, Spec = cluster.Spec };
+        UpdateClusterRequest request = new() { Version = cluster.Meta.Version, Spec = cluster.Spec, DryRun = isDryRun };
         return await daemon.ChangeAsync(
             id => daemon.Control.UpdateClusterAsync(new UpdateClusterRequest(request) { RequestId = id }, daemon.Soon(ct)), ct);
     });

@@ -48,7 +48,12 @@ internal sealed class ServiceInspectCommand : CliCommand
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         List<ServiceRecord> services = [];
-        foreach (string name in flags.GetRequiredValue(_services)) services.Add((await daemon.GetServiceAsync(name, ct)).Service.ToModel());
+        foreach (string name in flags.GetRequiredValue(_services))
+        {
+            GetServiceResponse found = await daemon.GetServiceAsync(name, ct);
+            services.Add(flags.GetValue(_pretty) ? found.ToModelInEffect() : found.Service.ToModel());
+        }
+
         ClosedPorts closed = await ClosedPorts.ReadAsync(daemon, services, ct);
         if (!flags.GetValue(_pretty))
         {

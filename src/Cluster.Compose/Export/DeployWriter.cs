@@ -61,12 +61,14 @@ internal static class DeployWriter
         return new MapWriter()
             .Number("parallelism", policy.Parallelism, absent.Parallelism)
             .Span("delay", policy.Delay == absent.Delay ? null : policy.Delay)
-            .Text("failure_action", policy.FailureAction == absent.FailureAction ? null : PolicyNames.Of(policy.FailureAction))
+            .Text("failure_action", policy.FailureAction == absent.FailureAction && !policy.IsPauseStated
+                ? null
+                : PolicyNames.Of(policy.FailureAction))
             .Span("monitor", policy.Monitor == absent.Monitor ? null : policy.Monitor)
             .Plain("max_failure_ratio", policy.MaxFailureRatio == 0
                 ? null
                 : policy.MaxFailureRatio.ToString("0.#################", CultureInfo.InvariantCulture))
-            .Text("order", policy.Order == absent.Order ? null : PolicyNames.Of(policy.Order))
+            .Text("order", policy.Order == absent.Order && !policy.IsStopFirstStated ? null : PolicyNames.Of(policy.Order))
             .Span("x-cluster-progress-deadline", policy.ProgressDeadline)
             .Text("x-cluster-strategy", policy.Strategy == absent.Strategy ? null : PolicyNames.Of(policy.Strategy))
             .Texts("x-cluster-steps", policy.Steps.Select(static step => $"{step}%"))

@@ -11,13 +11,13 @@ internal static class UpdateSection
         {
             Parallelism = map["parallelism"].Number() ?? absent.Parallelism,
             Delay = map["delay"].Duration() ?? absent.Delay,
-            FailureAction =
-                map["failure_action"].UnlessEmpty().Parse(PolicyNames.ParseFailureAction) ?? absent.FailureAction,
             Monitor = map["monitor"].Duration() ?? absent.Monitor,
             MaxFailureRatio = map["max_failure_ratio"].Ratio() ?? absent.MaxFailureRatio,
-            Order = map["order"].UnlessEmpty().Parse(PolicyNames.ParseOrder) ?? absent.Order,
             ProgressDeadline = map["x-cluster-progress-deadline"].Duration(),
         };
+        result = result.Stating(
+            failureAction: map["failure_action"].UnlessEmpty().Parse(PolicyNames.ParseFailureAction),
+            order: map["order"].UnlessEmpty().Parse(PolicyNames.ParseOrder));
         if (hasStrategy)
         {
             result = result with

@@ -83,6 +83,7 @@ public static class ClusterCommands
             return FeatureLevels.TooLow("the thresholds of problems cannot change");
         if (spec.LogRetention != default && cluster.FeatureLevel < FeatureLevels.Third)
             return FeatureLevels.TooLow("the log retention cannot change");
+        if (spec.Production && cluster.FeatureLevel < FeatureLevels.Fourth) return FeatureLevels.TooLow("--production cannot be used");
         if (EncryptionChecks.CheckUpdate(transaction, cluster, spec) is { } unable) return unable;
         if (spec.Restore is not null && cluster.Spec.Restore is null)
             return ClusterError.FailedPrecondition("restore: only 'cluster backup restore --from' starts a restore");

@@ -31,9 +31,10 @@ internal static class ImportedMounts
             );
             if (StandsFor(imported, given))
             {
+                DataUse use = given is { Data: DataUse.Exclusive or DataUse.Shared } ? given.Data : imported.Data;
                 IEnumerable<Mount> mounts = service
                     .Container.Mounts.Where(mount => mount != given)
-                    .Append(imported with { ReadOnly = (given ?? imported).ReadOnly })
+                    .Append(imported with { ReadOnly = (given ?? imported).ReadOnly, Data = use })
                     .OrderBy(static mount => mount.Target, StringComparer.Ordinal);
                 service = service with { Container = service.Container with { Mounts = [.. mounts] } };
             }

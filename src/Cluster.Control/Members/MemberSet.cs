@@ -41,6 +41,8 @@ internal sealed class MemberSet
     /// <summary>Below the fourth feature level, nobody could override the limit, and addresses could not be stored.</summary>
     public static bool AreKnown(StoreView view) => view.Cluster is { FeatureLevel: >= FeatureLevels.Fourth };
 
+    public UpdatePolicy PolicyOf(ServiceRecord service) => UpdateFailureRules.PolicyOf(_view, service);
+
     /// <summary>Returns null if the service has no members.</summary>
     public static MemberSet? Of(StoreView view, ServiceRecord service) =>
         ServicesOf(view, service) is { Count: > 0 } services ? new(view, services) : null;

@@ -113,7 +113,7 @@ internal sealed class MemberStatusLoop : IControlLoop
             Member member in running.Where(member => IsOutdated(view, member)).DistinctBy(static one => one.Service.Id)
         )
         {
-            UpdatePolicy policy = UpdateFailureRules.PolicyOf(member.Service);
+            UpdatePolicy policy = UpdateFailureRules.PolicyOf(view, member.Service);
             if (
                 set.FindUpdateWait(member.Task, policy) is { } wait
                 && !wait.Awaited.All(one => IsBeingUpdated(one, member.Service))

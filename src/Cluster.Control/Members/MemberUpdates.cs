@@ -18,7 +18,7 @@ internal static class MemberUpdates
     /// </summary>
     public static ClusterTime? FindRecoveryEnd(this MemberSet set, ServiceRecord service, TaskRecord old)
     {
-        int limit = set.LimitOf(UpdateFailureRules.PolicyOf(service));
+        int limit = set.LimitOf(set.PolicyOf(service));
         if (old.IsReady || set.FindWait([WorkQueue.SlotOf(old)], limit) is null)
         {
             return null;
@@ -39,7 +39,7 @@ internal static class MemberUpdates
         IEnumerable<UpdateSlot> slots,
         TaskRecord old
     ) =>
-        set.FindUpdateWait(old, UpdateFailureRules.PolicyOf(service)) is not null
+        set.FindUpdateWait(old, set.PolicyOf(service)) is not null
         || IsEarlyPrimary(set, service, slots, old);
 
     /// <summary>Whether the update must not prepare a replacement for the old task yet.</summary>
@@ -53,7 +53,7 @@ internal static class MemberUpdates
         IReadOnlySet<int> begun
     )
     {
-        UpdatePolicy policy = UpdateFailureRules.PolicyOf(service);
+        UpdatePolicy policy = set.PolicyOf(service);
         if (!old.IsReady || IsEarlyPrimary(set, service, slots, old))
         {
             return old.IsReady;
@@ -82,7 +82,7 @@ internal static class MemberUpdates
     {
         if (
             old is not { IsReady: true, Status.IsPrimary: true }
-            || set.LimitOf(UpdateFailureRules.PolicyOf(service)) == int.MaxValue
+            || set.LimitOf(set.PolicyOf(service)) == int.MaxValue
         )
         {
             return false;

@@ -111,7 +111,7 @@ internal sealed class DrainLoop : IControlLoop
         bool mayStay = old is { DesiredState: TaskState.Running, Status.State: TaskState.Running } && !service.Spec.Mode.IsJob()
             && TaskHandover.IsAllowed(transaction) && RestartPolicyRules.WantsSuccessor(service, old);
         bool isHeld = other is not { IsReady: true } && MemberSet.Of(transaction, service)?.FindDrainWait(old) is not null;
-        bool startsFirst = mayStay && UpdateFailureRules.PolicyOf(service).Order == UpdateOrder.StartFirst;
+        bool startsFirst = mayStay && UpdateFailureRules.PolicyOf(transaction, service).Order == UpdateOrder.StartFirst;
         if (isHeld && (other is not null || !startsFirst))
         {
             // Another member may have failed while the replacement was prepared.
@@ -157,7 +157,7 @@ internal sealed class DrainLoop : IControlLoop
     /// </summary>
     private ClusterTime? FindEnd(StoreView view, ServiceRecord service, SlotKey slot, TaskRecord next, ReconcileContext context)
     {
-        UpdatePolicy policy = UpdateFailureRules.PolicyOf(service);
+        UpdatePolicy policy = UpdateFailureRules.PolicyOf(view, service);
         if (TaskHandover.IsReady(view, next, policy, context.Now, out ClusterTime? ready)) return null;
         TimeSpan timeout = !TaskReplacement.HasNoPlace(next) || DrainPulls.IsAwaited(view, slot) ? TimeoutFor(service, context)
             : policy.Order == UpdateOrder.StartFirst ? context.Options.DrainTimeout
@@ -170,5 +170,5 @@ internal sealed class DrainLoop : IControlLoop
         (_waiting.TryGetValue(slot, out (ClusterTime Since, ClusterTime) known) ? known.Since : context.Now) + timeout;
 
     private static TimeSpan TimeoutFor(ServiceRecord service, ReconcileContext context) =>
-        UpdateFailureRules.PolicyOf(service).ProgressDeadline ?? context.Options.UpdateTimeout;
+        UpdateFailureRules.PolicyOf(context.View, service).ProgressDeadline ?? context.Options.UpdateTimeout;
 }

@@ -41,7 +41,7 @@ internal sealed class RestartSupervisor(ControlLoopCaches caches) : IControlLoop
                 queue.Slots.Add(WorkQueue.SlotOf(was));
                 break;
             case { Before: ServiceRecord before, After: ServiceRecord after }
-                when UpdateFailureRules.PolicyOf(before).Order != UpdateFailureRules.PolicyOf(after).Order:
+                when UpdateFailureRules.MayChangeOrder(before, after):
                 queue.Services.Add(after.Id); // tasks that are prepared may run beside others now
                 break;
             case { Before: TaskRecord { NodeId.IsNone: false } task, After: null }:
@@ -163,7 +163,7 @@ internal sealed class RestartSupervisor(ControlLoopCaches caches) : IControlLoop
             return ReconcileSlot(transaction, slot, context);
         }
 
-        bool startsFirst = UpdateFailureRules.PolicyOf(service).Order == UpdateOrder.StartFirst;
+        bool startsFirst = UpdateFailureRules.PolicyOf(transaction, service).Order == UpdateOrder.StartFirst;
         Report? report = ReconcileTask(
             transaction, service, current, othersRun, startsFirst ? Neighbour.RunsBeside : Neighbour.GoesFirst, context, out bool isOver);
         bool isDone = isSame || (service.Update is { IsGoingOn: true } && current.Status.State == TaskState.Complete);

@@ -84,7 +84,7 @@ internal static class TaskHandover
     {
         Dictionary<NodeId, int> leaving = [];
         if (service.Update is not { IsGoingOn: true } update
-            || (update.Trial is null && UpdateFailureRules.PolicyOf(service).Order != UpdateOrder.StopFirst)) return leaving;
+            || (update.Trial is null && UpdateFailureRules.PolicyOf(view, service).Order != UpdateOrder.StopFirst)) return leaving;
         TaskRecord? last = null;
         foreach (TaskRecord task in view.TasksOfService(service.Id).Where(static task => task.IsCurrent()))
         {

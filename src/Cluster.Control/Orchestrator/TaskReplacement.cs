@@ -27,7 +27,7 @@ internal static class TaskReplacement
         StoreView view, ServiceRecord service, TaskRecord ended, bool waitForEnd, ReconcileContext context, out bool isOver)
     {
         isOver = true;
-        var policy = service.Spec.Restart;
+        var policy = Production.ProductionDefaults.RestartPolicyOf(view, service.Spec);
         if (!RestartPolicyRules.WantsSuccessor(service, ended))
         {
             Retire(ended, context);

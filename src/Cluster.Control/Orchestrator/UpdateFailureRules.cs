@@ -1,3 +1,4 @@
+using Cluster.Control.Production;
 using Cluster.Model.Health;
 using Cluster.Model.Naming;
 using Cluster.Model.Parsing;
@@ -15,12 +16,23 @@ internal static class UpdateFailureRules
     /// Returns the rollback policy during a rollback, and the update policy otherwise. Canary and blue-green updates
     /// always start first.
     /// </summary>
-    public static UpdatePolicy PolicyOf(ServiceRecord service) => service switch
+    public static UpdatePolicy PolicyOf(StoreView view, ServiceRecord service) => service switch
     {
-        { Update.State: UpdateState.RollbackStarted or UpdateState.RollbackPaused } => service.Spec.Rollback,
-        { Spec.Update.Strategy: UpdateStrategy.Rolling, Update: null or { Trial: null } } => service.Spec.Update,
-        _ => service.Spec.Update with { Order = UpdateOrder.StartFirst },
+        _ when IsRollingBack(service) => ProductionDefaults.RollbackPolicyOf(view, service.Spec),
+        { Spec.Update.Strategy: UpdateStrategy.Rolling, Update: null or { Trial: null } } => ProductionDefaults.UpdatePolicyOf(view, service.Spec),
+        _ => ProductionDefaults.UpdatePolicyOf(view, service.Spec) with { Order = UpdateOrder.StartFirst },
     };
+
+    /// <summary>Whether <see cref="PolicyOf"/> can give the two records different orders, in a production cluster or not.</summary>
+    public static bool MayChangeOrder(ServiceRecord before, ServiceRecord after) =>
+        before.Template != after.Template
+        || (before.Spec.Update, before.Spec.Rollback) != (after.Spec.Update, after.Spec.Rollback)
+        || IsRollingBack(before) != IsRollingBack(after)
+        || (before.Update?.Trial is null) != (after.Update?.Trial is null);
+
+    /// <summary>Whether a failed update of the service returns to its previous spec.</summary>
+    public static bool RollsBack(StoreView view, ServiceRecord service) =>
+        ProductionDefaults.UpdatePolicyOf(view, service.Spec).FailureAction == UpdateFailureAction.Rollback;
 
     public static bool IsTooMany(UpdatePolicy policy, int failures, int slots) =>
         policy.FailureAction != UpdateFailureAction.Continue && failures > 0 && failures > policy.MaxFailureRatio * Math.Max(1, slots);
@@ -44,7 +56,7 @@ internal static class UpdateFailureRules
             || (end.State == TaskState.Complete
                 && (isOnTrial || service.Spec.Restart.Condition == RestartCondition.Any));
         TimeSpan ran = task.Status.State == TaskState.Running ? transaction.Now - task.Status.Since : TimeSpan.Zero;
-        if (!isFailure || (!isOnTrial && ran > PolicyOf(service).Monitor)) return;
+        if (!isFailure || (!isOnTrial && ran > PolicyOf(transaction, service).Monitor)) return;
         if (!isOnTrial && end.State == TaskState.Complete && SlotHealth.IsPeriodicRun(service.Spec, ran, TimeSpan.Zero)) return;
         string message =
             $"task {TaskName.Short(service.Spec.Name, task.Slot, task.SlotNode)} {Describe(task.Status.State, end.State, ran)}"
@@ -61,7 +73,7 @@ internal static class UpdateFailureRules
     /// </summary>
     public static TimeSpan TimeoutFor(StoreView view, UpdateSlot slot, ServiceRecord service, ControlLoopOptions options)
     {
-        UpdatePolicy policy = PolicyOf(service);
+        UpdatePolicy policy = PolicyOf(view, service);
         ContainerSpec? before = slot.Old is null && slot.Ended is null ? null : service.Spec.Container;
         HealthCheck? check = slot.New is { } next ? view.GetTemplate(next.Template)?.Container.HealthCheck : null;
         TimeSpan timeout = policy.ProgressDeadline ?? options.UpdateTimeout + (check?.StartPeriod ?? TimeSpan.Zero);
@@ -80,6 +92,9 @@ internal static class UpdateFailureRules
         ClusterTime possible = ClusterTime.Later(slot.NodeIsUpSince, EndOfDrain(slot));
         return ClusterTime.Later(ClusterTime.Later(wanted, possible) + timeout, isHeardBy);
     }
+
+    private static bool IsRollingBack(ServiceRecord service) =>
+        service.Update is { State: UpdateState.RollbackStarted or UpdateState.RollbackPaused };
 
     /// <summary>A new task is not late because the one before it finishes its requests.</summary>
     private static ClusterTime EndOfDrain(UpdateSlot slot) => slot.Ended?.Status switch

@@ -81,7 +81,7 @@ internal sealed partial class Updater
         }
 
         UpdateStatus update = service.Update!;
-        UpdatePolicy policy = UpdateFailureRules.PolicyOf(service);
+        UpdatePolicy policy = UpdateFailureRules.PolicyOf(transaction, service);
         if (update.Failures > policy.MaxFailureRatio * _slots.Slots.Count && (update.IsGoingOn || trial.Share > 0))
             return Fail(transaction, service, goesBack: true, update.Detail, context);
         if (_slots.Slots.All(static slot => slot.Old is null)) return Put(service, EndOfTrial(update), context);

@@ -129,7 +129,7 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
     private bool? Reconcile(WorkingTransaction transaction, ServiceRecord service, UpdateStatus update, ReconcileContext context)
     {
         if (!update.Withdrawn.IsNone) return Withdraw(transaction, service, context);
-        bool wantsRollback = service.Spec.Update.FailureAction == UpdateFailureAction.Rollback;
+        bool wantsRollback = UpdateFailureRules.RollsBack(transaction, service);
         if (update.State == UpdateState.Updating && service.Gate is { HasFailed: true } gate)
             return Fail(transaction, service, wantsRollback && !gate.Previous.IsNone, gate.DescribeFailure(), context, UpdateCause.Dependency);
         if (FindFault(transaction, service, context) is { } fault)
@@ -141,7 +141,7 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
             return Put(service, update with { BaselineStatus = responses.BaselineStatus }, context);
         if (update.Trial is { } trial) return Try(transaction, service, trial, context);
         if (!StopReplaced(transaction, service, context)) return false;
-        UpdatePolicy policy = UpdateFailureRules.PolicyOf(service);
+        UpdatePolicy policy = UpdateFailureRules.PolicyOf(transaction, service);
         if (update.IsPaused)
         {
             // A paused update that only moved tasks is over when nothing is left to move.
@@ -195,7 +195,7 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
     {
         if (service.Spec.Container.PrimaryCheck is null || view.HealthOf(service) is not { LacksPrimary: true } health) return null;
         ClusterTime since = health.AwaitsPrimarySince(service.Update!.StartedAt);
-        return ClusterTime.Later(since + (UpdateFailureRules.PolicyOf(service).ProgressDeadline ?? context.Options.UpdateTimeout), _isHeardBy);
+        return ClusterTime.Later(since + (UpdateFailureRules.PolicyOf(view, service).ProgressDeadline ?? context.Options.UpdateTimeout), _isHeardBy);
     }
 
     private void LookAgain(ServiceId service, ClusterTime? at)
@@ -231,7 +231,7 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
     /// <param name="isMeant">Selects the slots to process by their new task.</param>
     private bool StopOld(WorkingTransaction transaction, ServiceRecord service, Predicate<TaskRecord> isMeant, ReconcileContext context)
     {
-        UpdatePolicy policy = UpdateFailureRules.PolicyOf(service);
+        UpdatePolicy policy = UpdateFailureRules.PolicyOf(transaction, service);
         bool isStartFirst = policy.Order == UpdateOrder.StartFirst, isGoingOn = service.Update!.IsGoingOn;
         for (int i = 0; i < _slots.Slots.Count; i++)
         {

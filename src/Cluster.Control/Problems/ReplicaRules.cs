@@ -138,7 +138,7 @@ internal static class ReplicaRules
                 fault.Detail,
                 RetryGrace
             ),
-            _ when task.IsCurrent() && situation.Now >= DeadlineOf(service, task) => new(
+            _ when task.IsCurrent() && situation.Now >= DeadlineOf(situation.View, service, task) => new(
                 DescribeDelay(task),
                 TimeSpan.Zero
             ),
@@ -147,12 +147,12 @@ internal static class ReplicaRules
     }
 
     /// <summary>The task may have to wait for its predecessor to stop, and then for its health check.</summary>
-    private static ClusterTime DeadlineOf(ServiceRecord service, TaskRecord task)
+    private static ClusterTime DeadlineOf(StoreView view, ServiceRecord service, TaskRecord task)
     {
         ContainerSpec container = service.Spec.Container;
         ClusterTime allowedAt = task.StartAfter > task.Status.Since ? task.StartAfter : task.Status.Since;
         TimeSpan start =
-            UpdateFailureRules.PolicyOf(service).ProgressDeadline is { } own && own > StartGrace ? own : StartGrace;
+            UpdateFailureRules.PolicyOf(view, service).ProgressDeadline is { } own && own > StartGrace ? own : StartGrace;
         return allowedAt
             + start
             + (container.HealthCheck?.StartPeriod ?? TimeSpan.Zero)

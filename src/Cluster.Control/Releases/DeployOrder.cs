@@ -1,5 +1,6 @@
 using Cluster.Control.Api;
 using Cluster.Control.Git;
+using Cluster.Control.Production;
 using Cluster.Control.Routes;
 using Cluster.Control.StackOperations;
 using Cluster.Control.StackSnapshots;
@@ -12,6 +13,9 @@ namespace Cluster.Control.Releases;
 public sealed record DeployOrder(StackSpec Spec, RequestId Request)
 {
     public bool Prunes { get; init; }
+
+    /// <summary>Whether the services have run elsewhere as they are. See <see cref="DataDeclarations"/>.</summary>
+    public bool IsImport { get; init; }
 
     public string Commit { get; init; } = "";
 
@@ -47,6 +51,11 @@ public sealed record DeployOrder(StackSpec Spec, RequestId Request)
                 $"service {inner.Name} was not stopped, because its ports are private and routes from labels are public: "
                     + "keep Traefik, or give its sites x-cluster-routes with address= and remove it"
             );
+        }
+
+        if (!IsImport && DataDeclarations.Check(transaction, Spec) is { } undeclared)
+        {
+            return undeclared;
         }
 
         // The nodes need Traefik's ports once they read its labels.

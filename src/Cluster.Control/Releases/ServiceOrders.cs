@@ -1,5 +1,6 @@
 using Cluster.Control.Api;
 using Cluster.Control.Import;
+using Cluster.Control.Production;
 using Cluster.Control.Routes;
 
 namespace Cluster.Control.Releases;
@@ -8,6 +9,9 @@ namespace Cluster.Control.Releases;
 /// <param name="notes">How a Docker client wrote the spec. Null for all other clients.</param>
 public sealed class ServiceOrders(WorkingTransaction transaction, Labels? notes, IIdSource ids)
 {
+    /// <inheritdoc cref="DeployOrder.IsImport"/>
+    public bool IsImport { get; init; }
+
     private bool IsDocker => notes is not null;
 
     public Result<ServiceRecord> Create(ServiceSpec spec) =>
@@ -34,6 +38,11 @@ public sealed class ServiceOrders(WorkingTransaction transaction, Labels? notes,
 
     private Result<ServiceRecord> Write(ServiceSpec spec, ServiceSpec? present, Func<Result<ServiceRecord>> command)
     {
+        if (!IsImport && DataDeclarations.Check(transaction, spec) is { } undeclared)
+        {
+            return undeclared;
+        }
+
         bool isSame = present is not null && RolloutGoal.IsSameVersion(present, spec);
         return !isSame && OpenRoutes.MayClose(transaction, spec) ? OpenRoutes.Keep(transaction, Release) : Release();
 

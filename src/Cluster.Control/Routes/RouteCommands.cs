@@ -21,7 +21,7 @@ public static class RouteCommands
     /// Returns the routes in effect. An automatic rollback can bring back a conflict; the older service wins.
     /// </summary>
     public static RouteTable TableOf(StoreView view) =>
-        Translate(view, Candidates(view)).WithDashboard(SettingsOf(view).DashboardHost)
+        Production.ProductionDefaults.WithRedirects(view, Translate(view, Candidates(view))).WithDashboard(SettingsOf(view).DashboardHost)
             .WithUpstreams(view.Services);
 
     /// <summary>Returns the routes that these services would have, by default under the cluster's settings.</summary>

@@ -29,7 +29,7 @@ internal static class ServiceShare
                     Update: { IsOpen: true, State: UpdateState.Updating or UpdateState.Paused },
                     PreviousSpec: { } previous
                 }
-            && service.Spec.Update.FailureAction == UpdateFailureAction.Rollback
+            && Orchestrator.UpdateFailureRules.RollsBack(view, service)
         )
         {
             own = Larger(own, LimitsOf(previous.Resources));

@@ -61,7 +61,7 @@ internal sealed class ServiceRoutes(NodeConnection node, RegistryLogins logins)
     private async Task CreateAsync(ApiCall call)
     {
         JsonObject body = await call.BodyAsync();
-        ServiceSpec spec = ServiceReader.Read(body);
+        ServiceSpec spec = StatedPolicies.Mark(ServiceReader.Read(body), body, present: null);
         if (spec.Name.Length == 0) spec = spec with { Name = node.NewServiceName(spec.Container.Image) };
         IReadOnlyList<string> ofLogin = await logins.TakeAsync(call.Header(RegistryLogins.Header), spec, call.Ct);
         (spec, string? warning) = await PinAsync(spec, before: null, call.Ct);
@@ -90,6 +90,7 @@ internal sealed class ServiceRoutes(NodeConnection node, RegistryLogins logins)
             case "" or "none":
                 ofPorts = FieldHistory.Keep(body, ServiceJson.Of(service.Spec.ToModel()), call.Version);
                 ServiceSpec spec = SentForm.Restore(ServiceReader.Read(body, service.Spec.Replicas), service.ToModel(), call.IsGoLibrary());
+                spec = StatedPolicies.Mark(spec, body, service.Spec.ToModel());
                 ofNetworks = ServiceReader.WarningOf(body);
                 ofLogin = await logins.TakeAsync(call.Header(RegistryLogins.Header), spec, call.Ct);
                 (spec, warning) = await PinAsync(spec, service.Spec.ToModel(), call.Ct);

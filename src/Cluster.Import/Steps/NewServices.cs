@@ -27,6 +27,7 @@ internal sealed class NewServices(ImportSession session, ImportRecord record)
                         RequestId = id,
                         Spec = spec.ToProto(),
                         DryRun = isDryRun,
+                        IsImport = true,
                     },
                     daemon.Soon(ct)
                 ),
@@ -72,7 +73,7 @@ internal sealed class NewServices(ImportSession session, ImportRecord record)
             {
                 await _daemon.ChangeAsync(
                     id =>
-                        _daemon.Control.CreateServiceAsync(new() { RequestId = id, Spec = service }, _daemon.Soon(ct)),
+                        _daemon.Control.CreateServiceAsync(new() { RequestId = id, Spec = service, IsImport = true }, _daemon.Soon(ct)),
                     ct
                 );
             }

@@ -3,6 +3,7 @@ using Cluster.Api.Errors;
 using Cluster.Api.V1;
 using Cluster.Control.Api;
 using Cluster.Control.Exposure;
+using Cluster.Control.Production;
 using Cluster.Control.Releases;
 using Cluster.Control.Scheduler;
 using Cluster.Manager.StackOperations;
@@ -19,7 +20,11 @@ internal sealed partial class ControlService
     public override Task<GetServiceResponse> GetService(GetServiceRequest request, ServerCallContext context) => ReadAsync(context, view =>
     {
         ServiceRecord service = Lookup.Service(view, request.Service).OrThrow();
-        return new GetServiceResponse { Service = service.ToProto(), Counts = Count(view, service) };
+        GetServiceResponse response = new() { Service = service.ToProto(), Counts = Count(view, service) };
+        if (!ProductionDefaults.AreOn(view)) return response;
+        response.UpdateInEffect = ProductionDefaults.UpdatePolicyOf(view, service.Spec).ToProto();
+        response.RollbackInEffect = ProductionDefaults.RollbackPolicyOf(view, service.Spec).ToProto();
+        return response;
     });
 
     public override Task<ListServicesResponse> ListServices(ListServicesRequest request, ServerCallContext context) => ReadAsync(context, view =>
@@ -57,7 +62,8 @@ internal sealed partial class ControlService
         Result<ServiceRecord> Create(WorkingTransaction transaction)
         {
             Result<Model.Specs.ServiceSpec> complete = Control.Teams.TeamBackups.WithRepository(transaction, spec);
-            return complete.IsOk ? new ServiceOrders(transaction, NotesOf(request.ClientNotes), ids).Create(complete.Value) : complete.Error!;
+            ServiceOrders orders = new(transaction, NotesOf(request.ClientNotes), ids) { IsImport = request.IsImport };
+            return complete.IsOk ? orders.Create(complete.Value) : complete.Error!;
         }
     });
 

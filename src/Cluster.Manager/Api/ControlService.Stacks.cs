@@ -4,6 +4,7 @@ using Cluster.Api.V1;
 using Cluster.Control.Api;
 using Cluster.Control.Exposure;
 using Cluster.Control.Git;
+using Cluster.Control.Production;
 using Cluster.Control.Releases;
 using Cluster.Control.Scheduler;
 using Cluster.Control.StackSnapshots;
@@ -31,7 +32,7 @@ internal sealed partial class ControlService
         CancellationToken ct = context.CancellationToken;
         OperationCaller caller = OperationCaller.Of(context, isSync ? Model.Git.GitSync.Actor : ActorOf(context));
         Model.Specs.StackSpec spec = await ImagePorts.CompleteAsync(control.Committed.Current, request.Spec.ToModel(), request.DryRun, ct);
-        DeployOrder order = new(spec, default) { Prunes = request.Prune };
+        DeployOrder order = new(spec, default) { Prunes = request.Prune, IsImport = request.IsImport };
         if (request.DryRun) return await PlanAsync(order, request.TakeSnapshot, caller, ct);
         order = order with
         {
@@ -40,13 +41,20 @@ internal sealed partial class ControlService
             GitAttempt = request.GitAttempt,
             Snapshot = request.Snapshot?.ToModel(),
         };
-        if (request.TakeSnapshot || (isSync && control.Committed.Current.FindStackByName(order.Spec.Name) is { Git.Source.TakesSnapshots: true }))
-            return await Operations.AwaitAsync(caller, order.Request, SaveAndDeployAsync, ct) ?? new() { InProgress = true };
-        return ResponseOf(await Operations.Deployments.DeployAsync(order, caller, ct), SnapshotPlan.None);
+        StoreSnapshot view = control.Committed.Current;
+        bool isAsked = request.TakeSnapshot || (isSync && view.FindStackByName(order.Spec.Name) is { Git.Source.TakesSnapshots: true });
+        if (!isAsked && !MigrationSnapshots.IsNeeded(view, order, ids))
+            return ResponseOf(await Operations.Deployments.DeployAsync(order, caller, ct), SnapshotPlan.None);
+        if (await Operations.AwaitAsync(caller, order.Request, SaveAndDeployAsync, ct) is { } response) return response;
+
+        // A released client would take in_progress for a result, but it repeats a request after this status.
+        return isAsked || request.AsksAgain
+            ? new() { InProgress = true }
+            : throw new RpcException(new(StatusCode.Unavailable, "the leader takes a snapshot before the migration, and deploys afterwards"));
 
         async Task<DeployStackResponse> SaveAndDeployAsync(CancellationToken leading)
         {
-            (StackDeployment deployment, SnapshotPlan saved) = await Operations.Deployments.SaveAndDeployAsync(order, caller, leading);
+            (StackDeployment deployment, SnapshotPlan saved) = await Operations.Deployments.SaveAndDeployAsync(order, isAsked, caller, leading);
             return ResponseOf(deployment, saved);
         }
 
@@ -61,7 +69,9 @@ internal sealed partial class ControlService
         WorkingTransaction transaction = new(view, view.Time);
         StackDeployment plan = order.Apply(transaction, ids).OrThrow();
         if (Control.Teams.TeamQuotas.Check(transaction) is { } excess) throw excess.ToRpcException();
-        SnapshotPlan saved = takesSnapshot ? await Operations.Deployments.PlanAsync(view, order, caller, ct) : SnapshotPlan.None;
+        SnapshotPlan saved = takesSnapshot || MigrationSnapshots.IsNeeded(view, order, ids)
+            ? await Operations.Deployments.PlanAsync(view, order, isAsked: takesSnapshot, caller, ct)
+            : SnapshotPlan.None;
         Model.Objects.Revision after = RevisionHistory.Present(transaction, plan.Stack);
         StackRecord? stack = view.FindStackByName(order.Spec.Name);
         Model.Objects.Revision? before = stack is null ? null : RevisionHistory.Present(view, stack);

@@ -41,9 +41,17 @@ internal sealed partial class ControlService(
     public override Task<UpdateClusterResponse> UpdateCluster(UpdateClusterRequest request, ServerCallContext context) => Replies.Of(async () =>
     {
         if (request.Spec is null) throw Replies.Refused(ErrorKind.Invalid, "spec: missing");
-        RequestId requestId = ReadRequestId(request.RequestId);
         Model.Specs.ClusterSpec spec = request.Spec.ToModel();
         ImmutableArray<byte> unlockKey = UnlockKeys.New();
+        if (request.DryRun)
+        {
+            Store.StoreSnapshot view = await control.ReadForUserAsync(context.CancellationToken);
+            Store.WorkingTransaction trial = new(view, view.Time);
+            ClusterRecord planned = ClusterCommands.Update(trial, request.Version, spec, unlockKey).OrThrow();
+            return new UpdateClusterResponse { Cluster = planned.ToPublicProto(), Effects = { Control.Production.SettingEffects.Of(view, trial) } };
+        }
+
+        RequestId requestId = ReadRequestId(request.RequestId);
         ClusterRecord cluster = (await control.SubmitAsync(
             ActorOf(context), requestId, ClusterCommands.UpdateRequest, tx => ClusterCommands.Update(tx, request.Version, spec, unlockKey),
             context.CancellationToken)).OrThrow();

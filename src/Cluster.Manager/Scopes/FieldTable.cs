@@ -59,14 +59,15 @@ internal static class FieldTable
             ["NetworkAttachment"] = new("name id aliases ipv4_address"),
             ["UpdatePolicy"] = new(
                 "parallelism delay_ticks failure_action monitor_ticks max_failure_ratio order "
-                    + "progress_deadline_ticks strategy steps pause_ticks"
+                    + "progress_deadline_ticks strategy steps pause_ticks stop_first_stated pause_stated"
             ),
             ["JobSchedule"] = new("cron time_zone replaces skips_missed"),
             ["ServiceDependency"] = new("service condition"),
             ["Route"] = new(
                 "host path match tcp_port port tls scheme strip prefix redirect redirect_from permanent "
                     + "request_headers response_headers timeout_ticks max_body_bytes users allow deny sticky_cookie "
-                    + "certificate key proxy_protocol certificate_domains middlewares closed closed_only_for_older address merges_slashes",
+                    + "certificate key proxy_protocol certificate_domains middlewares closed closed_only_for_older address merges_slashes "
+                    + "optional_tls_stated",
                 denied: "priority condition servers"
             ),
             ["RouteMiddleware"] = new(
@@ -120,7 +121,7 @@ internal static class FieldTable
             ["ListServicesRequest"] = new("after_service_id limit summaries"),
             ["ExplainPlacementRequest"] = new("service"),
             ["ForecastFailureRequest"] = new("nodes service stack"),
-            ["CreateServiceRequest"] = new("request_id spec client_notes"),
+            ["CreateServiceRequest"] = new("request_id spec client_notes", denied: "is_import"),
             ["ClientNotes"] = new("notes"),
             ["UpdateServiceRequest"] = new(
                 "request_id service_id version spec release_volumes remove_readiness remove_member_settings client_notes "
@@ -146,7 +147,10 @@ internal static class FieldTable
             ["TerminalSize"] = new("columns rows"),
 
             // Stacks
-            ["DeployStackRequest"] = new("request_id spec prune dry_run commit git_attempt snapshot take_snapshot"),
+            ["DeployStackRequest"] = new(
+                "request_id spec prune dry_run commit git_attempt snapshot take_snapshot asks_again",
+                denied: "is_import"
+            ),
             ["GetStackRequest"] = new("stack"),
             ["ListTeamsRequest"] = new("after_name"),
             ["ListStacksRequest"] = new("after_stack_id limit"),

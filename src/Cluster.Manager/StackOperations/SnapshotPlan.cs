@@ -68,6 +68,33 @@ internal sealed record SnapshotPlan(
         };
     }
 
+    /// <summary>
+    /// For a snapshot that nobody has asked for, returns an empty plan if the stack has no volume to save, and otherwise
+    /// null. A stack whose database is elsewhere must still be deployed.
+    /// </summary>
+    /// <exception cref="Grpc.Core.RpcException">A volume cannot be saved now.</exception>
+    public static SnapshotPlan? BeforeMigration(StackVolumes found, string stack)
+    {
+        if (found.Obstacles.Count > 0)
+        {
+            throw Replies.Unmet(
+                $"stack {stack} was not deployed, because a production cluster takes a snapshot before a migration: "
+                    + string.Join("; ", found.Obstacles.Distinct())
+            );
+        }
+
+        if (found.Volumes.Any(static volume => !volume.IsReadOnly))
+        {
+            return null;
+        }
+
+        return new(
+            [],
+            [.. found.Skipped.Select(static mount => $"no snapshot protects this from the migration: {mount}")],
+            [$"stack {stack} has no data in local volumes, so no snapshot is taken before its migration"]
+        );
+    }
+
     private static IEnumerable<string> FindCaveats(IEnumerable<ServiceSpec> services, StackVolume[] volumes)
     {
         foreach (StackVolume volume in volumes.Where(static volume => volume.OtherServices.Count > 0))

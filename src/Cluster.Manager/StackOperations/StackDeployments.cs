@@ -25,9 +25,11 @@ internal sealed class StackDeployments(ManagerEventLoop control, NodeVolumeCalls
         ).OrThrow();
 
     /// <summary>Checks the deployment, and asks the nodes what its snapshot would contain.</summary>
+    /// <param name="isAsked">False for the snapshot that a production cluster takes before a migration.</param>
     public async Task<SnapshotPlan> PlanAsync(
         StoreSnapshot view,
         DeployOrder order,
+        bool isAsked,
         OperationCaller caller,
         CancellationToken ct
     )
@@ -47,6 +49,11 @@ internal sealed class StackDeployments(ManagerEventLoop control, NodeVolumeCalls
         // The file of a clone names the volumes of its source. The trial has those that it really mounts.
         ServiceRecord[] planned = [.. StackMembers.ServicesOf(trial, name).Where(static service => !service.Removing)];
         StackVolumes found = StackVolumes.Of(view, await nodes.ListAsync(view, ct), name, planned);
+        if (!isAsked && SnapshotPlan.BeforeMigration(found, name) is { } nothing)
+        {
+            return nothing;
+        }
+
         SnapshotPlan plan = SnapshotPlan.Of(
             found,
             name,
@@ -60,6 +67,7 @@ internal sealed class StackDeployments(ManagerEventLoop control, NodeVolumeCalls
     /// <summary>Does both or neither.</summary>
     public async Task<(StackDeployment Deployment, SnapshotPlan Saved)> SaveAndDeployAsync(
         DeployOrder order,
+        bool isAsked,
         OperationCaller caller,
         CancellationToken ct
     )
@@ -75,7 +83,7 @@ internal sealed class StackDeployments(ManagerEventLoop control, NodeVolumeCalls
         }
 
         // A new stack has no record to lock. Its deployment is refused if another has created it meanwhile.
-        SnapshotPlan plan = await PlanAsync(view, order, caller, ct);
+        SnapshotPlan plan = await PlanAsync(view, order, isAsked, caller, ct);
         StackRecord? locked =
             stack is null || plan.Volumes.Count == 0
                 ? null

@@ -65,6 +65,9 @@ public static class BackupLabels
             .Where(static service => !service.Removing && DrillOf(service.Spec) is not null)
             .OrderBy(static service => service.Spec.Name, StringComparer.Ordinal);
 
+    public static bool HasScheduledDrill(IEnumerable<ServiceRecord> services) =>
+        FindDrills(services).Any(static drill => drill.Spec.Schedule is not null);
+
     /// <summary>Whether the service writes backups, of a volume or of the cluster.</summary>
     public static bool IsBackup(ServiceSpec service) => BackupJob.Of(service.Labels) is not null;
 

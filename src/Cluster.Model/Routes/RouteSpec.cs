@@ -31,6 +31,9 @@ public sealed record RouteSpec
 
     public RouteTls Tls { get; init; }
 
+    /// <summary>Whether the user has asked for <see cref="RouteTls.Optional"/>. See <see cref="ClusterSpec.Production"/>.</summary>
+    public bool IsOptionalTlsStated { get; init; }
+
     public RouteScheme Scheme { get; init; }
 
     /// <summary>The first of these prefixes that a path has is removed from it.</summary>

@@ -81,7 +81,7 @@ public static class RouteSyntax
     {
         if (route.Match == PathMatch.Exact) yield return ("exact", null);
         if (route.Port > 0) yield return ("port", Number(route.Port));
-        if (route.Tls != RouteTls.Optional) yield return ("tls", route.Tls.ToString().ToLowerInvariant());
+        if (route.Tls != RouteTls.Optional || route.IsOptionalTlsStated) yield return ("tls", route.Tls.ToString().ToLowerInvariant());
         if (route.Scheme != RouteScheme.Http) yield return ("scheme", route.Scheme.ToString().ToLowerInvariant());
         foreach (string strip in route.Strip) yield return ("strip", strip == route.Path ? null : strip);
         if (route.Prefix.Length > 0) yield return ("prefix", route.Prefix);
@@ -141,7 +141,7 @@ public static class RouteSyntax
         (_, null or "") when Options.Contains(key, StringComparer.Ordinal) =>
             ClusterError.Invalid($"{key} needs a value: write {key}=…"),
         ("port", { } text) => Then(Port(text), port => route with { Port = port }),
-        ("tls", { } text) => Then(Choice<RouteTls>(key, text), tls => route with { Tls = tls }),
+        ("tls", { } text) => Then(Choice<RouteTls>(key, text), tls => route with { Tls = tls, IsOptionalTlsStated = tls == RouteTls.Optional }),
         ("scheme", { } text) => Then(Choice<RouteScheme>(key, text), scheme => route with { Scheme = scheme }),
         ("prefix", { } text) => route with { Prefix = text },
         ("redirect", { } text) => route with { Redirect = text },

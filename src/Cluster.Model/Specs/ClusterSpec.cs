@@ -61,6 +61,11 @@ public sealed record ClusterSpec
     /// <summary>Stored from <see cref="FeatureLevels.Third"/> on.</summary>
     public Logs.LogRetention LogRetention { get; init; }
 
+    /// <summary>
+    /// Whether services get safe defaults for what they do not state. Stored from <see cref="FeatureLevels.Fourth"/> on.
+    /// </summary>
+    public bool Production { get; init; }
+
     /// <summary>Null unless a restore from a backup repository is under way.</summary>
     public Backups.PendingRestore? Restore { get; init; }
 }

@@ -33,6 +33,12 @@ public sealed record UpdatePolicy
 
     public UpdateOrder Order { get; init; } = UpdateOrder.StopFirst;
 
+    /// <summary>Whether the user has asked for the default order. See <see cref="ClusterSpec.Production"/>.</summary>
+    public bool IsStopFirstStated { get; init; }
+
+    /// <summary>Whether the user has asked for the default failure action.</summary>
+    public bool IsPauseStated { get; init; }
+
     /// <summary>Canary and blue-green updates begin with an <see cref="Objects.UpdateTrial"/>.</summary>
     public UpdateStrategy Strategy { get; init; }
 
@@ -48,4 +54,13 @@ public sealed record UpdatePolicy
     public ValueList<int> StepsOrDefault() => Steps.IsEmpty ? DefaultSteps : Steps[^1] == 100 ? Steps : [.. Steps, 100];
 
     public TimeSpan PauseOrDefault() => Pause ?? DefaultPause;
+
+    /// <summary>Returns the policy with the order and the failure action that a user has given. Null leaves one as it is.</summary>
+    public UpdatePolicy Stating(UpdateOrder? order, UpdateFailureAction? failureAction) => this with
+    {
+        Order = order ?? Order,
+        IsStopFirstStated = order is null ? IsStopFirstStated : order == UpdateOrder.StopFirst,
+        FailureAction = failureAction ?? FailureAction,
+        IsPauseStated = failureAction is null ? IsPauseStated : failureAction == UpdateFailureAction.Pause,
+    };
 }

@@ -74,12 +74,13 @@ public sealed class DataInventory
     public NodeRecord? NodeOf(DataPlace place) => _nodes.GetValueOrDefault(place.NodeId);
 
     /// <summary>The mounts of backup jobs, one-off tasks and CSI drivers are not their own data.</summary>
-    public static bool MayHaveData(ServiceRecord service) =>
-        !service.Removing
-        && !BackupLabels.IsTemporary(service.Spec)
-        && !BackupLabels.IsBackup(service.Spec)
-        && BackupLabels.DrillOf(service.Spec) is null
-        && !CsiDriver.IsDriver(service.Spec.Container);
+    public static bool MayHaveData(ServiceSpec service) =>
+        !BackupLabels.IsTemporary(service)
+        && !BackupLabels.IsBackup(service)
+        && BackupLabels.DrillOf(service) is null
+        && !CsiDriver.IsDriver(service.Container);
+
+    public static bool MayHaveData(ServiceRecord service) => !service.Removing && MayHaveData(service.Spec);
 
     /// <summary>Returns the spec's mount at a path that a node has reported, or null.</summary>
     public static Mount? MountAt(ServiceSpec service, string target) =>

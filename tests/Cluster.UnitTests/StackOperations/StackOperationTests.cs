@@ -53,6 +53,47 @@ public sealed class StackOperationTests : IAsyncLifetime
         Assert.Equal("staging_db", Assert.Single(again.Changes).Name);
     }
 
+    [Theory]
+    [InlineData(true, true, 2)]
+    [InlineData(true, false, 0)]
+    [InlineData(false, true, 0)]
+    public async Task A_production_cluster_saves_the_volumes_before_a_migration(
+        bool isProduction,
+        bool migrates,
+        int saved
+    )
+    {
+        await using RpcChannel root = _manager.Connect(_manager.ManagerCertificate);
+        ClusterInfo cluster = (await new ControlClient(root).GetClusterAsync(new())).Cluster;
+        cluster.Spec.Production = isProduction;
+        await new ControlClient(root).UpdateClusterAsync(
+            new()
+            {
+                RequestId = NextRequest,
+                Version = cluster.Meta.Version,
+                Spec = cluster.Spec,
+            }
+        );
+        DeployStackRequest request = new(RequestOf(2)) { TakeSnapshot = false, AsksAgain = true };
+        if (migrates)
+        {
+            ServiceSpec migration = new(ServiceOf(Own, "migrate")) { Mode = ServiceMode.ReplicatedJob, Replicas = 1 };
+            ServiceDependency completion = new() { Service = migration.Name, Condition = DependencyCondition.Completed };
+            request.Spec.Services[0].DependsOn.Add(completion);
+            request.Spec.Services.Add(migration);
+        }
+
+        DeployStackResponse plan = await DeployAsync(new(request) { DryRun = true });
+        Assert.Empty(Worker.Saved);
+        DeployStackResponse first = await DeployAsync(request);
+        DeployStackResponse again = await DeployAsync(request);
+
+        Assert.Equal(saved, Worker.Saved.Count());
+        Assert.Equal(saved, plan.Snapshot?.Volumes.Count ?? 0);
+        Assert.Equal(saved, first.Stack.Snapshots.Sum(static one => one.Volumes.Count));
+        Assert.Equal(first.Snapshot, again.Snapshot);
+    }
+
     [Fact]
     public async Task A_snapshot_and_a_clone_ask_for_all_volumes_of_a_node_at_once()
     {

@@ -126,6 +126,7 @@ internal sealed class BackupScheduleCommand : CliCommand
         await DataReport.PrintPlanAsync(daemon, Context, state, schedule.Scope, ct);
         await PrintAsync(stored.ToModel(), flags, address == before?.Repository.Address ? null : generated);
         await new DrillJobs(daemon, Context).FollowAsync(schedule.Repository, ct);
+        await WeeklyDrill.EnsureAsync(daemon, Context, ct);
         if (before is not null && before.Repository.Address != address)
         {
             await Context.Error.WriteLineAsync(

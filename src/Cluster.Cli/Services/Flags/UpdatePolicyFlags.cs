@@ -42,14 +42,14 @@ internal sealed class UpdatePolicyFlags : SpecFlags
 
     public override ServiceSpec Apply(ServiceSpec spec, ParseResult flags)
     {
-        UpdatePolicy present = _get(spec);
+        UpdatePolicy present = _get(spec).Stating(
+            IsGiven(flags, _order) ? Read(flags, _order, default, PolicyNames.ParseOrder) : null,
+            IsGiven(flags, _failureAction) ? Read(flags, _failureAction, default, PolicyNames.ParseFailureAction) : null);
         return _set(spec, present with
         {
             Parallelism = NumberOr(flags, _parallelism, present.Parallelism),
             Delay = Read(flags, _delay, present.Delay, GoDuration.Parse),
-            Order = Read(flags, _order, present.Order, PolicyNames.ParseOrder),
             Monitor = Read(flags, _monitor, present.Monitor, GoDuration.Parse),
-            FailureAction = Read(flags, _failureAction, present.FailureAction, PolicyNames.ParseFailureAction),
             MaxFailureRatio = Read(flags, _maxFailureRatio, present.MaxFailureRatio, Ratio),
             ProgressDeadline =
                 IsGiven(flags, _progressDeadline) ? Read(flags, _progressDeadline, TimeSpan.Zero, GoDuration.Parse) : present.ProgressDeadline,

@@ -26,6 +26,8 @@ internal sealed partial class FakeControl : Cluster.Api.V1.Control.ControlBase
 
     public List<object> Changes { get; } = [];
 
+    public List<string> SettingEffects { get; } = [];
+
     public int PageSize { get; set; } = 1000;
 
     /// <summary>Runs when a service was created or updated.</summary>
@@ -56,7 +58,7 @@ internal sealed partial class FakeControl : Cluster.Api.V1.Control.ControlBase
         Task.FromResult(new GetClusterResponse { Cluster = Cluster.Clone() });
 
     public override Task<UpdateClusterResponse> UpdateCluster(UpdateClusterRequest request, ServerCallContext context) =>
-        Change(request, new UpdateClusterResponse { Cluster = Cluster });
+        Change(request, new UpdateClusterResponse { Cluster = Cluster, Effects = { SettingEffects } });
 
     /// <summary>Done at once.</summary>
     public override Task<RotateRootResponse> RotateRoot(RotateRootRequest request, ServerCallContext context)

@@ -25,4 +25,4 @@ services:
 #    restart.window 2m0s; placement.constraints 'node.labels.region == east'; placement.spreadOver node.labels.zone node.labels.rack;
 #    placement.maxReplicasPerNode 2; update.parallelism 2; update.delay 10s; update.failureAction rollback; update.monitor 30s; update.maxFailureRatio
 #    0.2; update.order startfirst; rollback.parallelism 0; rollback.delay 1s; rollback.failureAction continue; rollback.monitor 15s;
-#    rollback.maxFailureRatio 0.5
+#    rollback.maxFailureRatio 0.5; rollback.isStopFirstStated

@@ -37,7 +37,7 @@ internal static class ConnectionChoice
 
         // Flags take precedence over the environment, and a socket over the current context.
         ContextStore contexts = new(context.Environment);
-        name ??= socket is not null ? ContextStore.Default : NotEmpty(context.Environment(ContextVariable)) ?? contexts.Current;
+        name ??= NotEmpty(ValueOf(flags, Socket)) is not null ? ContextStore.Default : NameOfDefault(context, contexts);
         if (name == ContextStore.Default && hosts is not null)
             throw new CliException("--host needs an identity: give --identity FILE too ('cluster cert issue' creates one), or a context");
         if (name == ContextStore.Default) return new DaemonConnection(context, socket ?? CliContext.DefaultSocket);
@@ -57,12 +57,30 @@ internal static class ConnectionChoice
         };
     }
 
+    /// <summary>Warns if a variable keeps commands without connection flags from using the current context.</summary>
+    public static async Task WarnIfOverriddenAsync(CliContext context)
+    {
+        ContextStore contexts = new(context.Environment);
+        string current = contexts.Current;
+        if (NameOfDefault(context, contexts) == current) return;
+        string variable = NotEmpty(context.Environment(CliContext.SocketVariable)) is null ? ContextVariable : CliContext.SocketVariable;
+        await context.Error.WriteLineAsync(
+            $"warning: {variable}={context.Environment(variable)} overrides the current context, {current}: "
+                + $"unset {variable}, or give --context {current} to each command");
+    }
+
     /// <summary>Returns the connection flags that were given, for a command that runs other commands.</summary>
     public static IEnumerable<string> Repeat(ParseResult flags) => new[] { Socket, Context, Identity, Host }.SelectMany(
         name => ValueOf(flags, name) is { } value ? (string[])[name, value] : []);
 
     /// <summary>Returns the value of <c>--context</c>, or null.</summary>
     public static string? ContextNamedIn(ParseResult flags) => ValueOf(flags, Context);
+
+    /// <summary>Returns the context of commands without connection flags.</summary>
+    private static string NameOfDefault(CliContext context, ContextStore contexts) =>
+        NotEmpty(context.Environment(CliContext.SocketVariable)) is not null
+            ? ContextStore.Default
+            : NotEmpty(context.Environment(ContextVariable)) ?? contexts.Current;
 
     private static DaemonConnection OpenDelegated(CliContext context)
     {

@@ -62,6 +62,7 @@ internal sealed class ContextUseCommand : CliCommand
     {
         string name = flags.GetRequiredValue(_name);
         new ContextStore(Context.Environment).Use(name);
+        await ConnectionChoice.WarnIfOverriddenAsync(Context);
         await Output.WriteLineAsync(name);
     }
 }
@@ -90,6 +91,7 @@ internal sealed class ContextListCommand : CliCommand
         IEnumerable<JsonObject> rows = store.List().Select(name => Row(name, ManagersOf(name)))
             .Prepend(Row(ContextStore.Default, "the daemon of this machine"));
         await Format.WriteAsync(Output, format, flags.GetValue(_quiet), rows);
+        await ConnectionChoice.WarnIfOverriddenAsync(Context);
 
         string ManagersOf(string name) =>
             store.FindSsh(name) is { } ssh ? string.Join(",", ssh.Managers) : string.Join(",", store.Load(name).Managers);

@@ -101,6 +101,7 @@ internal sealed class LoginCommand : CliCommand
         await Context.Error.WriteLineAsync(
             $"Logged in as {identity.Person.Name} ({RightsFlags.Describe(response.Rights)}) until {identity.ExpiresUtc:u}"
         );
+        await ConnectionChoice.WarnIfOverriddenAsync(Context);
         await Output.WriteLineAsync(name);
     }
 

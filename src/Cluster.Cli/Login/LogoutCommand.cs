@@ -37,8 +37,12 @@ internal sealed class LogoutCommand : CliCommand
 
         ContextStore contexts = new(Context.Environment);
         string name = daemon.ContextName;
-        IdentityBundle identity = contexts.FindLogin(name)
-            ?? throw new CliException($"context {name} is not from 'cluster login'; {RegistryHint}");
+        if (contexts.FindLogin(name) is not { } identity)
+        {
+            await ConnectionChoice.WarnIfOverriddenAsync(Context);
+            throw new CliException($"context {name} is not from 'cluster login'; {RegistryHint}");
+        }
+
         if (identity.WhyLoginEnded(name, Context.Time) is null)
         {
             await RevokeAsync(daemon, ct);

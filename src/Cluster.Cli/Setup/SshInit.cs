@@ -69,6 +69,7 @@ internal sealed class SshInit
             ContextName = ConnectionChoice.ContextNamedIn(flags),
         };
         await setup.RunAsync(ct);
+        await ConnectionChoice.WarnIfOverriddenAsync(context);
         return true;
     }
 }

@@ -154,6 +154,30 @@ public sealed class LoginCommandTests : LoginScene
         AssertRefused(await UserAsync([.. Login, "--device"]), "responds: invalid_client Basic *** has ***");
     }
 
+    [Theory]
+    [InlineData("CLUSTER_SOCKET")]
+    [InlineData("CLUSTER_CONTEXT")]
+    public async Task Warns_of_a_variable_that_overrides_the_login(string variable)
+    {
+        await AddJobsAsync();
+        string value = variable == "CLUSTER_SOCKET" ? Daemon.Socket : "default";
+        string warning = $"warning: {variable}={value} overrides the current context, shop: unset {variable}, or give --context shop";
+        CliResult plain = await JobAsync(Provider.Sign(Provider.Job()), "--name", "shop");
+        Assert.DoesNotContain("warning", plain.Error, StringComparison.Ordinal);
+
+        CliResult login = await RunAsync("--context shop login --token-file -", Provider.Sign(Provider.Job()));
+
+        Assert.Equal((0, "shop\n"), (login.ExitCode, login.Output));
+        Assert.Contains(warning, login.Error, StringComparison.Ordinal);
+        Assert.Contains(warning, (await RunAsync("context use shop")).Error, StringComparison.Ordinal);
+        Assert.Contains(warning, (await RunAsync("context ls")).Error, StringComparison.Ordinal);
+        Assert.Contains(warning, (await RunAsync("logout")).Error, StringComparison.Ordinal);
+        Assert.Equal("", (await RunAsync("context use default")).Error);
+
+        Task<CliResult> RunAsync(string line, string input = "") =>
+            CliResult.OfAsync(name => name == variable ? value : UserVariable(name), null, line.Split(' '), input);
+    }
+
     [Fact]
     public async Task A_job_exchanges_its_token_once()
     {

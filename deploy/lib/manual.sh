@@ -1,21 +1,18 @@
 # shellcheck shell=bash
 # Manual pages: of programs, out of what '--help' prints, and of docs/.
 
-# write_manual PROGRAM SECTION DIRECTORY VERSION: a page for the program, and one for each of its commands, as in cluster-service-create(1). A command
-# with several names has a page under each.
+# write_manual PROGRAM SECTION DIRECTORY VERSION: a page for the program, and one for each of its commands, as in cluster-service-create(1). A row
+# of the help may name several commands.
 write_manual() {
-    local pages=("$(basename "$1")") index page help names name
+    local pages=("$(basename "$1")") index page help name
     for ((index = 0; index < ${#pages[@]}; index++)); do
         page=${pages[index]}
         # shellcheck disable=SC2086 # the words of a command
         help=$("$1" ${page#"${pages[0]}"} --help)
         to_manual "$page" "$2" "$4" <<<"$help" | gzip -9n >"$3/${page// /-}.$2.gz"
-        while read -ra names; do
-            pages+=("$page ${names[0]}")
-            for name in "${names[@]:1}"; do ln -sf "${page// /-}-${names[0]}.$2.gz" "$3/${page// /-}-$name.$2.gz"; done
-        done < <(awk '
-            /^[A-Z].*:$/ { inside = $0 == "Commands:" }
-            inside && /^  [^ ]/ { names = $1; for (i = 1; $i ~ /,$/; i++) names = names " " $(i + 1); gsub(/,/, "", names); print names }' <<<"$help")
+        while read -r name; do pages+=("$page $name"); done < <(awk '
+            /^[A-Z].*:$/ { inside = /[Cc]ommands:$/ }
+            inside && /^  [^ ]/ { for (i = 1; sub(/,$/, "", $i); i++) print $i; print $i }' <<<"$help")
     done
 }
 
@@ -36,7 +33,7 @@ to_manual() {
             gap = match(substr($0, 3), /  +/)
             print ".TP\n.B " text(gap ? substr($0, 3, gap - 1) : $0)
             if (gap) print text(substr($0, gap + 2))
-            if (heading == "Commands") listed = 1
+            if (heading ~ /[Cc]ommands$/) listed = 1
         }
         END {
             if (listed) print ".SH SEE ALSO\nEach command has its own page, such as\n.BR " file "\\-COMMAND (" section ")."

@@ -15,18 +15,24 @@ internal sealed record Credential(string File, string Flag, string SecretFlag, s
     public static readonly Credential Password = new(
         BackupJobLayout.PasswordFile,
         "--password-file",
-        "--secret",
+        "--password-secret",
         "",
         "the repository's password"
-    );
+    )
+    {
+        SecretFlagAliases = ["--secret"],
+    };
 
     public static readonly Credential S3Key = new(
         BackupJobLayout.S3KeyFile,
         "--s3-key-file",
-        "--s3-secret",
+        "--s3-key-secret",
         "s3:",
         "ACCESS_KEY:SECRET_KEY for S3"
-    );
+    )
+    {
+        SecretFlagAliases = ["--s3-secret"],
+    };
 
     public static readonly Credential SshKey = new(
         BackupJobLayout.SshKeyFile,
@@ -54,6 +60,9 @@ internal sealed record Credential(string File, string Flag, string SecretFlag, s
     );
 
     public static readonly ImmutableArray<Credential> All = [Password, S3Key, SshKey, HostKey, Settings];
+
+    /// <summary>The released spellings of <see cref="SecretFlag"/>.</summary>
+    public ImmutableArray<string> SecretFlagAliases { get; private init; } = [];
 
     /// <summary>For a message of the engine, which does not know where the credential came from.</summary>
     public string Flags => $"{Flag} or {SecretFlag}";

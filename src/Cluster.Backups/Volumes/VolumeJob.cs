@@ -40,7 +40,7 @@ internal sealed class VolumeJob(CliContext context, string root)
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested)
         {
-            throw new CliException($"timed out after {timeout.TotalSeconds} s (--timeout){repository.RetryNote}");
+            throw new CliException($"timed out after {timeout.TotalSeconds} s (--time-limit){repository.RetryNote}");
         }
     }
 

@@ -13,7 +13,7 @@ internal sealed class AlertAddCommand : CliCommand
     private readonly Argument<string> _name;
     private readonly (ReceiverType Type, Option<string> Flag)[] _urls;
     private readonly Option<string> _templateFile;
-    private readonly Option<string> _wait;
+    private readonly Option<string> _delay;
     private readonly Option<string> _severity;
     private readonly Option<string[]> _stacks;
     private readonly Option<string> _clusterName;
@@ -56,9 +56,10 @@ internal sealed class AlertAddCommand : CliCommand
             "--template-file",
             "With --webhook: file with a Go template for the JSON body, such as a Teams card; - for standard input"
         );
-        _wait = Text(
-            "--wait",
-            "How long a problem must last before it is sent, and be gone before it is resolved (default: 1m)"
+        _delay = Text(
+            "--delay",
+            "How long a problem must last before it is sent, and be gone before it is resolved (default: 1m)",
+            "--wait"
         );
         _severity = Text("--severity", "Lowest severity to send: warning or critical (default: warning)");
         _stacks = Texts("--stack", "Send only the problems of this stack, and their causes; can be repeated");
@@ -134,7 +135,7 @@ internal sealed class AlertAddCommand : CliCommand
         {
             Name = flags.GetRequiredValue(_name),
             Type = type,
-            Wait = ReadDuration(flags, _wait) ?? (isHeartbeat ? TimeSpan.Zero : ReceiverSpec.DefaultWait),
+            Wait = ReadDuration(flags, _delay) ?? (isHeartbeat ? TimeSpan.Zero : ReceiverSpec.DefaultWait),
             Interval = ReadDuration(flags, _interval) ?? (isHeartbeat ? ReceiverSpec.DefaultInterval : TimeSpan.Zero),
             IsCriticalOnly = flags.GetValue(_severity) switch
             {

@@ -15,7 +15,7 @@ internal abstract class BackupReadCommand : CliCommand
     protected BackupReadCommand(CliContext context, string name, string description, bool isFileOptional = false)
         : base(context, name, description)
     {
-        _identity = Text("--identity", "File with a recipient's secret key, as age-keygen writes it");
+        _identity = Text("--age-key-file", "File with a recipient's secret key, as age-keygen writes it", "--identity");
         _passphrase = Text(PassphraseInput.Flag, "File with the passphrase, or - for standard input (default: prompt for it)");
         _file = One("FILE", "Backup file");
         if (isFileOptional) _file.Arity = ArgumentArity.ZeroOrOne;
@@ -33,18 +33,18 @@ internal abstract class BackupReadCommand : CliCommand
         {
             // A user who gives a passphrase expects the file to come from another holder of it.
             case null when identity is not null || passphrase is not null:
-                throw new CliException($"{path} is not encrypted: if you expect that, leave out --identity and {PassphraseInput.Flag}");
+                throw new CliException($"{path} is not encrypted: if you expect that, leave out --age-key-file and {PassphraseInput.Flag}");
             case null:
                 return backup;
             case { HasPassphrase: true } when identity is not null:
-                throw new CliException($"{path} is encrypted with a passphrase: leave out --identity");
+                throw new CliException($"{path} is encrypted with a passphrase: leave out --age-key-file");
             case { HasPassphrase: true }:
                 bool isRight = backup.Unlock(await FindPassphrasesAsync(path, passphrase, ct));
                 return isRight ? backup : throw new CliException($"incorrect passphrase for {path}");
             default:
                 if (identity is null || passphrase is not null)
                     throw new CliException(
-                        $"{path} is encrypted for recipients: give --identity FILE with a recipient's secret key, and no passphrase");
+                        $"{path} is encrypted for recipients: give --age-key-file FILE with a recipient's secret key, and no passphrase");
                 bool isRecipient = backup.Unlock(await ReadIdentitiesAsync(identity, ct));
                 return isRecipient ? backup : throw new CliException($"{path} is not encrypted for any key in {identity}");
         }
@@ -67,5 +67,5 @@ internal abstract class BackupReadCommand : CliCommand
     }
 
     private static CliException NoIdentities(string path) =>
-        new($"--identity {path}: lines with AGE-SECRET-KEY-1… are expected, as age-keygen writes them");
+        new($"--age-key-file {path}: lines with AGE-SECRET-KEY-1… are expected, as age-keygen writes them");
 }

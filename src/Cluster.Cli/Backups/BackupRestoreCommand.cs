@@ -47,7 +47,7 @@ internal sealed class BackupRestoreCommand : BackupReadCommand
         if (await _repository.ReadAsync(Context, flags, settings, ct) is { } options)
         {
             if (NamesFile(flags))
-                throw new CliException($"--from takes {Credential.Password.Flag}, but no FILE, --identity or {PassphraseInput.Flag}");
+                throw new CliException($"--from takes {Credential.Password.Flag}, but no FILE, --age-key-file or {PassphraseInput.Flag}");
             using LocalRepository repository = new(Context, options.Address, options.Address, options.Credentials);
             await new ClusterRestore(daemon, Context, options with { RevokesIdentities = revokes }, repository).RunAsync(ct);
             if (!options.IsDryRun) await Alerts.PausedReceivers.WarnAfterRestoreAsync(daemon, Context.Error, ct);

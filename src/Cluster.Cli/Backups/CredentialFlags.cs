@@ -16,7 +16,7 @@ internal sealed class CredentialFlags
 
     private readonly Dictionary<Credential, Option<string>> _secrets = Credential.All.ToDictionary(
         static credential => credential,
-        static credential => new Option<string>(credential.SecretFlag)
+        static credential => new Option<string>(credential.SecretFlag, [.. credential.SecretFlagAliases])
         {
             Description = $"Secret with {credential.Description}",
         }

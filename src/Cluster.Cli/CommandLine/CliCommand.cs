@@ -56,6 +56,12 @@ internal abstract class CliCommand : Command
         return argument;
     }
 
+    protected Option<T> Added<T>(Option<T> option)
+    {
+        Add(option);
+        return option;
+    }
+
     /// <summary>Declares flags of the equivalent Swarm command that this version rejects.</summary>
     protected void NotBuilt(params string[] flags)
     {
@@ -122,12 +128,6 @@ internal abstract class CliCommand : Command
                 ExitCode = Fail(await NotAContainerHint.ExplainAsync(_daemon, Name, error, ct), FailureCode);
             }
         }
-    }
-
-    private Option<T> Added<T>(Option<T> option)
-    {
-        Add(option);
-        return option;
     }
 
     private async Task<int> InvokeAsync(ParseResult flags, CancellationToken ct)

@@ -1,5 +1,6 @@
 using System.CommandLine.Parsing;
 using Cluster.Cli.Completion;
+using Cluster.Cli.Help;
 
 namespace Cluster.Cli.CommandLine;
 
@@ -27,24 +28,15 @@ internal static class CliProgram
         if (parsed.CommandResult.Command is CliCommand { CleansUp: true }) invocation.ProcessTerminationTimeout = CleanUpTimeout;
         if (parsed.Action is System.CommandLine.Help.HelpAction && !NamesNoCommand(parsed))
         {
-            RemoveReplacedFlags(root, parsed.CommandResult.Command);
-            StringWriter help = new() { NewLine = "\n" };
-            invocation.Output = help;
-            int exitCode = await parsed.InvokeAsync(invocation, ct);
-            await context.Output.WriteAsync(UsageText.Correct(help.ToString(), parsed.CommandResult));
-            return exitCode;
+            int? width = context.IsOutputTerminal ? context.Width() : null;
+            IEnumerable<string> help = HelpText.LinesOf(HelpPage.Of(parsed.CommandResult), width);
+            await context.Output.WriteLineAsync(string.Join(CliContext.LineEnd, help));
+            return 0;
         }
 
         if (parsed.Errors.Count == 0 && !NamesNoCommand(parsed)) return await parsed.InvokeAsync(invocation, ct);
         await context.Error.WriteLineAsync($"cluster: {Describe(parsed)}");
         return (parsed.CommandResult.Command as CliCommand)?.FailureCode ?? 1;
-    }
-
-    /// <summary>A command's own flag takes the place of the common flag of that name, which its help must not list.</summary>
-    private static void RemoveReplacedFlags(RootCommand root, Command command)
-    {
-        Option[] replaced = [.. root.Options.Where(common => command.Options.Any(own => own != common && own.Name == common.Name))];
-        foreach (Option common in replaced) root.Options.Remove(common);
     }
 
     /// <summary>

@@ -47,9 +47,7 @@ internal sealed class CliRoot(CliContext context, string? typedWord)
         return root;
     }
 
-    private RootCommand Nouns() => new(
-        "Runs containers on a cluster of machines. Start with 'cluster node init' on the first machine, 'cluster node join' on the others, "
-            + "then 'cluster service create'.")
+    private RootCommand Nouns() => new("Runs containers on a cluster. Start with 'cluster help node init'.")
     {
         Noun("node", "Create or join a cluster, and manage its nodes", () =>
         [

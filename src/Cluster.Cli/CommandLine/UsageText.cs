@@ -7,16 +7,6 @@ namespace Cluster.Cli.CommandLine;
 /// </summary>
 internal static class UsageText
 {
-    private const string Heading = "Usage:\n  ";
-
-    /// <summary>Replaces the usage line in a command's help.</summary>
-    public static string Correct(string help, CommandResult command)
-    {
-        int start = help.IndexOf(Heading, StringComparison.Ordinal) + Heading.Length;
-        int end = start < Heading.Length ? -1 : help.IndexOf('\n', start);
-        return end < 0 ? help : $"{help[..start]}{Of(command)}{help[end..]}";
-    }
-
     public static string Of(CommandResult result)
     {
         Command command = result.Command;

@@ -58,6 +58,11 @@ internal static class CompletionValues
                 (await daemon.Volumes.ListVolumesAsync(new ListVolumesRequest(), cancellationToken: ct)).Volumes.Select(static volume => volume.Name),
             ["SECRET"] = SecretsAsync,
             ["--secret"] = SecretsAsync,
+            ["--password-secret"] = SecretsAsync,
+            ["--s3-key-secret"] = SecretsAsync,
+            ["--ssh-key-secret"] = SecretsAsync,
+            ["--host-key-secret"] = SecretsAsync,
+            ["--restic-env-secret"] = SecretsAsync,
             ["CONFIG"] = ConfigsAsync,
             ["--config"] = ConfigsAsync,
         }.ToFrozenDictionary(StringComparer.Ordinal);

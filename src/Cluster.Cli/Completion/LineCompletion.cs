@@ -36,12 +36,12 @@ internal static class LineCompletion
         Argument[] arguments = [.. command.Arguments];
         if (arguments.LastOrDefault() is { CaptureRemainingTokens: true } rest && parsed.GetResult(rest) is { Tokens.Count: > 0 }) return [];
         bool isOnlyArguments = before.Contains("--", StringComparer.Ordinal);
-        if (!isOnlyArguments && before.Count > 0 && Find(parsed.CommandResult, before[^1]) is { } flag && TakesValue(flag))
+        if (!isOnlyArguments && before.Count > 0 && Find(parsed.CommandResult, before[^1]) is { } flag && Spelling.TakesValue(flag))
             return CompletionValues.Of(context, parsed, flag.Name);
         int equals = word.IndexOf('=', StringComparison.Ordinal);
         if (!isOnlyArguments && equals > 0 && Find(parsed.CommandResult, word[..equals]) is { } withValue)
             return CompletionValues.Of(context, parsed, withValue.Name).Select(value => $"{word[..equals]}={value}");
-        if (!isOnlyArguments && word.StartsWith('-')) return Flags(parsed.CommandResult).SelectMany(NamesOf);
+        if (!isOnlyArguments && word.StartsWith('-')) return Flags(parsed.CommandResult).Select(static one => one.Name);
         return
         [
             .. command.Subcommands.Where(static verb => !verb.Hidden).Select(static verb => verb.Name),
@@ -54,22 +54,11 @@ internal static class LineCompletion
         argument => (parsed.GetResult(argument)?.Tokens.Count ?? 0) < argument.Arity.MaximumNumberOfValues);
 
     private static Option? Find(CommandResult command, string name) =>
-        Flags(command).FirstOrDefault(flag => flag.Name == name || flag.Aliases.Contains(name));
-
-    private static bool TakesValue(Option flag) => flag.Arity.MaximumNumberOfValues > 0 && flag.ValueType != typeof(bool);
+        Flags(command).FirstOrDefault(flag => Spelling.Accepts(flag, name));
 
     /// <summary>Returns the command's own flags and the global ones.</summary>
-    private static IEnumerable<Option> Flags(CommandResult command)
-    {
-        IEnumerable<Option> flags = command.Command.Options;
-        for (SymbolResult? above = command.Parent; above is CommandResult noun; above = above.Parent)
-            flags = flags.Concat(noun.Command.Options.Where(static flag => flag.Recursive));
-        return flags.Where(static flag => !flag.Hidden);
-    }
-
-    /// <summary>Returns only the Unix-style names; the parser also accepts <c>/h</c>.</summary>
-    private static IEnumerable<string> NamesOf(Option flag) =>
-        flag.Aliases.Prepend(flag.Name).Where(static name => name.StartsWith("--", StringComparison.Ordinal));
+    private static IEnumerable<Option> Flags(CommandResult command) =>
+        command.Command.Options.Concat(Spelling.InheritedFlagsOf(command)).Where(static flag => !flag.Hidden);
 
     /// <summary>A shell inserts a candidate as if it were typed, and expects one name per line.</summary>
     private static bool IsTyped(string name) => Visible.Value(name) == name;

@@ -164,7 +164,7 @@ internal sealed class ContainerPruneCommand : CliCommand
     public ContainerPruneCommand(CliContext context)
         : base(context, "prune", "Remove all stopped containers on this machine")
     {
-        _force = Switch("--force", "Do not prompt for confirmation", "-f");
+        _force = Added(ConfirmationFlag.OfDocker());
         _filter = Texts("--filter", "Only containers with " + FilterHelp);
     }
 

@@ -3,7 +3,7 @@ namespace Cluster.Cli.Csi;
 /// <summary>The part of <c>volume update</c> for volumes of CSI drivers.</summary>
 internal sealed class CsiUpdateFlags(Command command)
 {
-    public const string NoCopies = "--copies and --every are for local volumes, and cannot be combined with CSI flags";
+    public const string NoCopies = "--copies and --copies-every are for local volumes, and cannot be combined with CSI flags";
 
     private readonly CsiFlags _flags = new(command);
 

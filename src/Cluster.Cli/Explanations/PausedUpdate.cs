@@ -17,7 +17,7 @@ internal static class PausedUpdate
         List<string> lines = [isGated ? "its update has paused" : $"its update has {update.Message}"];
         if (update.State == UpdateState.Paused) lines.Add($"  'cluster service rollback {name}' rolls it back");
         if (await FindStackAsync(daemon, service, ct) is { } stack) lines.Add($"  'cluster stack rollback {stack}' rolls back the whole deployment");
-        if (!isGated) lines.Add($"  'cluster service update {(update.IsPausedOnRequest ? "--continue " : "")}{name}' resumes it");
+        if (!isGated) lines.Add($"  'cluster service update {(update.IsPausedOnRequest ? "--resume " : "")}{name}' resumes it");
         return lines;
     }
 

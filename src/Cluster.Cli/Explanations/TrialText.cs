@@ -25,7 +25,7 @@ internal static class TrialText
         string name = service.Spec.Name;
         yield return step;
         if (service.Update is { IsGoingOn: true, Trial.IsReached: true })
-            yield return $"  'cluster service update --continue {name}' continues now";
+            yield return $"  'cluster service update --resume {name}' continues now";
         if (service.Update!.IsGoingOn) yield return $"  'cluster service update --abort {name}' rolls it back";
     }
 

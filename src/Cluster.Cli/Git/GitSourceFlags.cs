@@ -35,7 +35,7 @@ internal sealed class GitSourceFlags
         HelpName = "KEY",
     };
 
-    private readonly Option<string> _ca = new("--git-ca")
+    private readonly Option<string> _ca = new("--git-ca-cert", "--git-ca")
     {
         Description = "Local PEM file with the CA certificates of the HTTPS server (default: those of the managers)",
         HelpName = "FILE",

@@ -8,6 +8,7 @@ internal sealed class CertRevokeCommand : CliCommand
     private readonly Option<string[]> _ids;
     private readonly Option<bool> _all;
     private readonly Option<bool> _force;
+    private readonly Option<bool> _yes;
     private readonly Argument<string[]> _names;
 
     public CertRevokeCommand(CliContext context)
@@ -18,11 +19,8 @@ internal sealed class CertRevokeCommand : CliCommand
             "--all",
             "Revoke all certificates of all users, including your own; people can still log in again"
         );
-        _force = Switch(
-            "--force",
-            "Revoke a NAME that 'cert ls' does not show; with --all, do not prompt for confirmation",
-            "-f"
-        );
+        _force = Switch("--force", "Revoke a NAME that 'cert ls' does not show", "-f");
+        _yes = Switch("--yes", "With --all: do not prompt for confirmation", "-y");
         _names = Added(new Argument<string[]>("NAME") { Description = "User name", Arity = ArgumentArity.ZeroOrMore });
     }
 
@@ -39,7 +37,8 @@ internal sealed class CertRevokeCommand : CliCommand
 
         if (flags.GetValue(_all))
         {
-            await RevokeAllAsync(daemon, isForced, ct);
+            // --force is the released spelling of --yes.
+            await RevokeAllAsync(daemon, flags.GetValue(_yes) || isForced, ct);
             return;
         }
 
@@ -47,9 +46,9 @@ internal sealed class CertRevokeCommand : CliCommand
         await ForEachAsync(ids, id => RevokeAsync(daemon, new() { IdentityId = id }, id, ct), ct);
     }
 
-    private async Task RevokeAllAsync(DaemonConnection daemon, bool isForced, CancellationToken ct)
+    private async Task RevokeAllAsync(DaemonConnection daemon, bool isConfirmed, CancellationToken ct)
     {
-        if (!isForced)
+        if (!isConfirmed)
         {
             const string Question =
                 "This revokes the certificates of all users and CI jobs. Root on a manager can issue new ones. Continue?";

@@ -13,7 +13,7 @@ internal sealed class ImagePruneCommand : CliCommand
         : base(context, "prune", "Remove images that no container, service or revision needs, except those built or loaded here with a name")
     {
         _all = Switch("--all", "Also remove images that were built here, or loaded from archives", "-a");
-        _force = Switch("--force", "Do not prompt for confirmation", "-f");
+        _force = Added(ConfirmationFlag.OfDocker());
         _filter = Texts("--filter", "Only images with " + ImageFilterFlag.Help);
     }
 

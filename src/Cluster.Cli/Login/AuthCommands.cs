@@ -29,7 +29,7 @@ internal static class AuthCommands
             },
             new Command("rule", "Manage the rules that give roles and scopes to a provider's users and jobs")
             {
-                new RuleAddCommand(context),
+                new RuleCreateCommand(context),
                 new RuleListCommand(context),
                 new AuthRemoveCommand(
                     context,

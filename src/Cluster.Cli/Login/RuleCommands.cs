@@ -2,8 +2,8 @@ using Cluster.Api.V1;
 
 namespace Cluster.Cli.Login;
 
-/// <summary><c>auth rule add</c>.</summary>
-internal sealed class RuleAddCommand : CliCommand
+/// <summary><c>auth rule create</c>.</summary>
+internal sealed class RuleCreateCommand : CliCommand
 {
     private readonly Argument<string> _name;
     private readonly Option<string> _provider;
@@ -12,8 +12,8 @@ internal sealed class RuleAddCommand : CliCommand
     private readonly Option<string[]> _claims;
     private readonly RightsFlags _rights;
 
-    public RuleAddCommand(CliContext context)
-        : base(context, "add", "Give a role and scope to the users or jobs that meet all conditions")
+    public RuleCreateCommand(CliContext context)
+        : base(context, "create", "Give a role and scope to the users or jobs that meet all conditions", "add")
     {
         _name = One("NAME", "Rule name");
         _provider = Text("--provider", "Provider whose tokens the rule applies to (required)");

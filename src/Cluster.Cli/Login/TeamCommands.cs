@@ -18,7 +18,7 @@ internal sealed class TeamCreateCommand : CliCommand
         : base(
             context,
             "create",
-            "Create a team; --team of 'cert issue', 'auth rule add' and 'auth link create' gives it members"
+            "Create a team; --team of 'cert issue', 'auth rule create' and 'auth link create' gives it members"
         )
     {
         _name = One("NAME", "Team name");

@@ -17,7 +17,7 @@ internal sealed class SystemPruneCommand : CliCommand
     {
         _all = Switch("--all", "Also remove images that were built here, or loaded from archives", "-a");
         _volumes = Switch("--volumes", "Also remove anonymous volumes");
-        _force = Switch("--force", "Do not prompt for confirmation", "-f");
+        _force = Added(ConfirmationFlag.OfDocker());
         _filter = Texts("--filter", "Only objects with " + ContainerPruneCommand.FilterHelp);
     }
 

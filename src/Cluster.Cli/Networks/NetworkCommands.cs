@@ -163,7 +163,7 @@ internal sealed class NetworkPruneCommand : CliCommand
     public NetworkPruneCommand(CliContext context)
         : base(context, "prune", "Remove all unused cluster and local networks")
     {
-        _force = Switch("--force", "Do not prompt for confirmation", "-f");
+        _force = Added(ConfirmationFlag.OfDocker());
         _filter = Texts(
             "--filter",
             "Only networks with label=KEY[=VALUE], without label!=KEY[=VALUE], or created before until=TIME, such as until=24h (a day ago)");

@@ -93,7 +93,7 @@ internal sealed class ClusterSettingFlags
     };
 
     private readonly Option<string[]> _externalCas =
-        new("--external-ca") { Description = ExternalCaSyntax.Help + "; 'none': the managers sign certificates", Arity = ArgumentArity.OneOrMore };
+        new("--external-ca") { Description = ExternalCaSyntax.Help + "; off: the managers sign certificates", Arity = ArgumentArity.OneOrMore };
 
     public ClusterSettingFlags(Command command)
     {
@@ -140,7 +140,7 @@ internal sealed class ClusterSettingFlags
         if (!IsGiven(_externalCas, flags)) return;
         spec.ExternalCas.Clear();
         string[] externalCas = flags.GetValue(_externalCas) ?? [];
-        if (externalCas is not ["none"]) spec.ExternalCas.Add(ExternalCaSyntax.Parse(externalCas));
+        if (externalCas is not [Spelling.Off or "none"]) spec.ExternalCas.Add(ExternalCaSyntax.Parse(externalCas));
     }
 
     private void ApplyProblemLimits(ClusterSpec spec, ParseResult flags)

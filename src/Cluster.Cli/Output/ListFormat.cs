@@ -20,11 +20,14 @@ internal sealed class ListFormat
     /// <param name="defaultTemplate">The table without <c>--format</c>, tab-separated.</param>
     public ListFormat(IReadOnlyList<ListColumn> columns, string defaultTemplate) => (_columns, _defaultTemplate) = (columns, defaultTemplate);
 
+    /// <summary>The placeholder that <c>--quiet</c> prints.</summary>
+    public string QuietField { get; init; } = "ID";
+
     public static bool IsTable(string? format) => string.IsNullOrEmpty(format) || format.StartsWith(TablePrefix, StringComparison.Ordinal);
 
     public async Task WriteAsync(TextWriter output, string? format, bool quiet, IEnumerable<JsonObject> rows)
     {
-        if (quiet && string.IsNullOrEmpty(format)) format = "{{.ID}}";
+        if (quiet && string.IsNullOrEmpty(format)) format = "{{." + QuietField + "}}";
         StringBuilder text = new(); // a write for each line would wake the reader as often
         foreach (string line in format == "json" ? rows.Select(JsonText.Compact) : Render(format, rows)) text.Append(line).Append(output.NewLine);
         await output.WriteAsync(text.ToString());

@@ -29,7 +29,7 @@ internal sealed class RegistryLoginCommand : CliCommand
         _registry = Added(new Argument<string>("REGISTRY")
         {
             Description = "Registry as in image names, such as registry.example.org:5000, or REGISTRY/PATH for only the repositories at and "
-                + "below that path (default: Docker Hub)",
+                + "below that path",
             DefaultValueFactory = _ => RegistryName.Default,
         });
         _user = Text("--username", "User name", "-u");

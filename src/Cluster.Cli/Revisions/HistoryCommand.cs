@@ -17,7 +17,10 @@ internal sealed partial class HistoryCommand : CliCommand
 
     private static readonly ListFormat Format = new(
         [new("Revision", "REVISION"), new("CreatedAt", "CREATED"), new("By", "BY"), new("Changes", "CHANGES")],
-        "{{.Revision}}\t{{.CreatedAt}}\t{{.By}}\t{{.Changes}}");
+        "{{.Revision}}\t{{.CreatedAt}}\t{{.By}}\t{{.Changes}}")
+    {
+        QuietField = "Revision",
+    };
 
     private static readonly ListColumn[] StackColumns =
     [
@@ -28,6 +31,7 @@ internal sealed partial class HistoryCommand : CliCommand
     private readonly bool _isStack;
     private readonly Option<string> _format;
     private readonly Option<bool> _noTrunc;
+    private readonly Option<bool> _quiet;
     private readonly Argument<string> _name;
 
     private HistoryCommand(CliContext context, bool isStack, string description)
@@ -36,6 +40,7 @@ internal sealed partial class HistoryCommand : CliCommand
         _isStack = isStack;
         _format = Text("--format", "table, json, TEMPLATE or 'table TEMPLATE', such as '{{.Revision}} {{.By}}'");
         _noTrunc = Switch("--no-trunc", isStack ? "Do not truncate images, commits and changes" : "Do not truncate the list of changes");
+        _quiet = Switch("--quiet", "Print only the numbers of the revisions", "-q");
         _name = One(isStack ? "STACK" : "SERVICE", "Name, id or id prefix");
     }
 
@@ -60,9 +65,10 @@ internal sealed partial class HistoryCommand : CliCommand
         foreach (Revision revision in revisions.Reverse().Where(static revision => revision.NodeName.Length > 0))
             hosts.TryAdd(revision.By.Split(':', 2)[^1], revision.NodeName); // of nodes that were removed since
         bool isWhole = flags.GetValue(_noTrunc), isTable = ListFormat.IsTable(flags.GetValue(_format));
+        bool isQuiet = flags.GetValue(_quiet);
         if (_isStack)
         {
-            await StackFormat(stack!, revisions).WriteAsync(Output, flags.GetValue(_format), quiet: false, revisions.Select(StackRow).Reverse());
+            await StackFormat(stack!, revisions).WriteAsync(Output, flags.GetValue(_format), isQuiet, revisions.Select(StackRow).Reverse());
             return;
         }
 
@@ -75,8 +81,8 @@ internal sealed partial class HistoryCommand : CliCommand
         IEnumerable<(ClusterTime At, JsonObject Row)> steps = (service?.ToModel().Scaling.Steps ?? []).Select(step =>
             Row("-", step.At, ScalingStep.Actor, $"replicas {step.From} -> {step.To}: {step.Reason}", outcome: ""));
         IEnumerable<JsonObject> rows =
-            made.Concat(steps).OrderBy(static one => one.At).Select(static one => one.Row).Reverse();
-        await Format.WriteAsync(Output, flags.GetValue(_format), quiet: false, rows);
+            made.Concat(isQuiet ? [] : steps).OrderBy(static one => one.At).Select(static one => one.Row).Reverse();
+        await Format.WriteAsync(Output, flags.GetValue(_format), isQuiet, rows);
 
         JsonObject StackRow(Revision revision, int index)
         {
@@ -110,7 +116,10 @@ internal sealed partial class HistoryCommand : CliCommand
     {
         string commit = revisions.Any(static revision => revision.Release is { Commit.Length: > 0 }) ? "{{.Commit}}\t" : "";
         string snapshot = stack.Snapshots.Count > 0 ? "{{.Snapshot}}\t" : "";
-        return new(StackColumns, "{{.Revision}}\t{{.CreatedAt}}\t{{.By}}\t{{.Outcome}}\t" + commit + snapshot + "{{.Image}}\t{{.Changes}}");
+        return new(StackColumns, "{{.Revision}}\t{{.CreatedAt}}\t{{.By}}\t{{.Outcome}}\t" + commit + snapshot + "{{.Image}}\t{{.Changes}}")
+        {
+            QuietField = "Revision",
+        };
     }
 
     /// <summary>Paths and digests would take the room of the new values.</summary>

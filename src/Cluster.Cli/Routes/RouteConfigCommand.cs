@@ -28,7 +28,7 @@ internal sealed class RouteConfigCommand : CliCommand
                 + "URL of a directory, or off");
         _email = Text("--acme-email", "Contact email address for a new ACME account");
         _roots = Text(
-            "--acme-ca", "PEM file with the root CA of a private ACME server; empty: trust the system's roots");
+            "--acme-ca-cert", "PEM file with the root CA of a private ACME server; or off, to trust the system's roots", "--acme-ca");
         _challenge = Text("--acme-challenge",
             "ACME challenge type: auto (default), http, tls-alpn, or dns with --acme-dns-provider or 'clusterd --acme-dns-hook'");
         _challenge.AcceptOnlyFromAmong(Challenges);
@@ -99,10 +99,11 @@ internal sealed class RouteConfigCommand : CliCommand
             change.Challenge = (RouteChallenge)Array.IndexOf(Challenges, challenge);
         if (flags.GetResult(_labels) is { Implicit: false }) change.TraefikLabels = flags.GetValue(_labels);
         if (flags.GetValue(_roots) is not { } path) return change;
+        if (path == Spelling.Off) path = "";
         change.AcmeRoots = path.Length == 0 ? "" : await InputFile.ReadTextAsync(Context, path, MaxRootBytes, ct);
         return path.Length == 0 || (change.AcmeRoots.Contains("BEGIN CERTIFICATE", StringComparison.Ordinal)
             && !change.AcmeRoots.Contains("PRIVATE KEY", StringComparison.Ordinal))
             ? change
-            : throw new CliException($"--acme-ca: {path} must contain PEM certificates, and no key");
+            : throw new CliException($"--acme-ca-cert: {path} must contain PEM certificates, and no key");
     }
 }

@@ -17,15 +17,20 @@ internal sealed class ServiceRunsCommand : CliCommand
             new("DueAt", "DUE"), new("StartedAt", "STARTED"), new("EndedAt", "ENDED"), new("Took", "TOOK"), new("State", "STATE"),
             new("Succeeded", "SUCCEEDED"), new("Failed", "FAILED"), new("Message", "MESSAGE"),
         ],
-        "{{.DueAt}}\t{{.StartedAt}}\t{{.Took}}\t{{.State}}\t{{.Succeeded}}\t{{.Failed}}\t{{.Message}}");
+        "{{.DueAt}}\t{{.StartedAt}}\t{{.Took}}\t{{.State}}\t{{.Succeeded}}\t{{.Failed}}\t{{.Message}}")
+    {
+        QuietField = "StartedAt",
+    };
 
     private readonly Option<string> _format;
+    private readonly Option<bool> _quiet;
     private readonly Argument<string> _service;
 
     public ServiceRunsCommand(CliContext context)
         : base(context, "runs", "Show the recent runs of a job: when they were due, started and ended, their results, and why any were skipped")
     {
         _format = Text("--format", "table, json, TEMPLATE or 'table TEMPLATE', such as '{{.StartedAt}} {{.State}}'");
+        _quiet = Switch("--quiet", "Print only the start times, as 'service logs --since' takes them", "-q");
         _service = One("SERVICE", "Name, id or id prefix");
     }
 
@@ -42,7 +47,9 @@ internal sealed class ServiceRunsCommand : CliCommand
         if (present is { State: JobRunState.Running })
             present = WithAttempts(present, (await daemon.ListTasksAsync(answer.Service.Id, "", ct)).Where(job.Includes));
         IEnumerable<JobRun> runs = job.Runs.Reverse().Select(run => present is not null && run.Run == present.Run ? present : run);
-        await Format.WriteAsync(Output, flags.GetValue(_format), quiet: false, runs.Select(run => Row(run, answer.Counts)));
+        bool isQuiet = flags.GetValue(_quiet);
+        if (isQuiet) runs = runs.Where(static run => !run.StartedAt.IsNone);
+        await Format.WriteAsync(Output, flags.GetValue(_format), isQuiet, runs.Select(run => Row(run, answer.Counts)));
     }
 
     /// <summary>The history counts failures when a run ends, but a run whose tasks are retried may never end.</summary>

@@ -19,7 +19,7 @@ internal sealed class ServiceUpdateCommand : CliCommand
     private readonly Option<bool> _force;
     private readonly Option<bool> _releaseVolumes;
     private readonly Option<bool> _rollback;
-    private readonly Option<bool> _pause, _continue, _abort;
+    private readonly Option<bool> _pause, _resume, _abort;
     private readonly Option<bool> _detach;
     private readonly Option<TimeSpan?> _timeout = TimeoutFlag.Create();
     private readonly Option<bool> _noResolve;
@@ -39,7 +39,7 @@ internal sealed class ServiceUpdateCommand : CliCommand
                 + "with that node's volume of the same name or an empty one. The data stays on its node");
         _rollback = Switch("--rollback", "Roll back to the previous revision, like 'cluster service rollback'");
         _pause = Switch("--pause", "Pause the running update; a canary keeps its share of requests");
-        _continue = Switch("--continue", "Resume a paused update, or skip the pause of a canary or blue-green update");
+        _resume = Switch("--resume", "Resume a paused update, or skip the pause of a canary or blue-green update", "--continue");
         _abort = Switch("--abort", "Abort the update in progress and roll it back");
         _detach = Switch("--detach", "Do not wait until the tasks are replaced", "-d");
         Add(_timeout);
@@ -71,7 +71,7 @@ internal sealed class ServiceUpdateCommand : CliCommand
     /// <summary>Returns the given flag that acts on an update instead of changing the spec, or null.</summary>
     private Option<bool>? FindAction(ParseResult flags)
     {
-        Option<bool>[] all = [_rollback, _pause, _continue, _abort], actions = Array.FindAll(all, flags.GetValue);
+        Option<bool>[] all = [_rollback, _pause, _resume, _abort], actions = Array.FindAll(all, flags.GetValue);
         if (actions.Length == 0) return null;
         Option[] own = [.. actions.Skip(1), _image, _force, _releaseVolumes];
         Option? other = own.FirstOrDefault(option => SpecFlags.IsGiven(flags, option)) ?? _spec.FirstGiven(flags);

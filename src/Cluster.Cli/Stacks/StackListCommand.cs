@@ -13,10 +13,14 @@ internal sealed class StackListCommand : CliCommand
         [new("Name", "NAME"), new("Services", "SERVICES"), new("Git", "GIT"), new("Commit", "COMMIT"), new("LastSync", "LAST SYNC")];
 
     private readonly Option<string> _format;
+    private readonly Option<bool> _quiet;
 
     public StackListCommand(CliContext context)
-        : base(context, "ls", "List stacks and their numbers of services", "list") =>
+        : base(context, "ls", "List stacks and their numbers of services", "list")
+    {
         _format = Text("--format", "table, json, TEMPLATE or 'table TEMPLATE', such as '{{.Name}} {{.Services}}'");
+        _quiet = Switch("--quiet", "Print only names", "-q");
+    }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
@@ -29,8 +33,8 @@ internal sealed class StackListCommand : CliCommand
         IEnumerable<JsonObject> rows = stacks.OrderBy(row => row.Stack.Name, StringComparer.Ordinal)
             .Select(row => ToJson(row, withGit: usesGit || format != "json", withClones: hasClones || format != "json"));
         string template = usesGit ? Template + "\t{{.Git}}\t{{.Commit}}\t{{.LastSync}}" : Template;
-        ListFormat list = new([.. Columns, .. CloneColumns.All], hasClones ? template + CloneColumns.Template : template);
-        await list.WriteAsync(Output, format, quiet: false, rows);
+        ListFormat list = new([.. Columns, .. CloneColumns.All], hasClones ? template + CloneColumns.Template : template) { QuietField = "Name" };
+        await list.WriteAsync(Output, format, flags.GetValue(_quiet), rows);
     }
 
     private JsonObject ToJson(StackSummary row, bool withGit, bool withClones)

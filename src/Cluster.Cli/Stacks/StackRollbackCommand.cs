@@ -12,7 +12,7 @@ internal sealed class StackRollbackCommand : CliCommand
     private readonly Option<int> _to;
     private readonly Option<bool> _withData;
     private readonly Option<bool> _dryRun;
-    private readonly Option<bool> _force;
+    private readonly Option<bool> _yes;
     private readonly Option<bool> _abort;
     private readonly Option<bool> _abandon;
     private readonly Option<bool> _detach;
@@ -27,7 +27,7 @@ internal sealed class StackRollbackCommand : CliCommand
         Add(_to);
         _withData = Switch("--with-data", "Stop the stack and also restore its volumes, from 'stack deploy --snapshot'");
         _dryRun = Switch("--dry-run", "With --with-data: check and show what would change, without applying it");
-        _force = Switch("--force", "With --with-data: do not prompt for confirmation", "-f");
+        _yes = Switch("--yes", "With --with-data: do not prompt for confirmation", "-y", "--force", "-f");
         _abort = Switch("--abort", "With --with-data: undo an unfinished rollback, and start the current revision with its data");
         _abandon = Switch("--abandon", "With --with-data: like --abort, but leave the volumes as they are, even if some are rolled back");
         _detach = Switch("--detach", "Do not wait until all services are running", "-d");
@@ -72,7 +72,7 @@ internal sealed class StackRollbackCommand : CliCommand
 
     private void CheckFlags(ParseResult flags)
     {
-        if (!flags.GetValue(_withData) && Given(_dryRun, _force, _abort, _abandon) is [var stray, ..])
+        if (!flags.GetValue(_withData) && Given(_dryRun, _yes, _abort, _abandon) is [var stray, ..])
             throw new CliException($"{stray.Name} needs --with-data");
         if (Given(_abort, _abandon).Length > 0 && Given(_abort, _abandon, _to, _dryRun) is [var first, var second, ..])
             throw new CliException($"{second.Name} cannot be used with {first.Name}");
@@ -84,7 +84,7 @@ internal sealed class StackRollbackCommand : CliCommand
     {
         DataRollbackClient run = new(Context, daemon, stack)
         {
-            IsForced = flags.GetValue(_force),
+            IsForced = flags.GetValue(_yes),
             IsQuiet = flags.GetValue(_quiet),
             Timeout = flags.GetValue(_timeout),
         };

@@ -90,7 +90,7 @@ internal sealed class VolumePruneCommand : VolumeCommand
     {
         _all = Switch("--all", "Also remove named volumes, except those that a service names", "-a");
         _allNodes = Switch("--all-nodes", "On all nodes, instead of this machine; the default with a context");
-        _force = Switch("--force", "Do not prompt for confirmation", "-f");
+        _force = Added(ConfirmationFlag.OfDocker());
         _filter = Texts("--filter", "Only volumes with label=KEY or label=KEY=VALUE, or without (label!=...)");
     }
 

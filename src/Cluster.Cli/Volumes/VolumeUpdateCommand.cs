@@ -61,7 +61,7 @@ internal sealed class VolumeCopyFlags
     private const string Inherit = "default";
 
     private readonly Option<string> _copies = new("--copies");
-    private readonly Option<string> _every = new("--every");
+    private readonly Option<string> _every = new("--copies-every", "--every");
     private readonly Option<string> _node = new("--node") { Description = NodeHelp };
 
     public VolumeCopyFlags(Command command, bool isUpdate)
@@ -87,7 +87,7 @@ internal sealed class VolumeCopyFlags
     public async Task UpdateAsync(string name, ParseResult flags, DaemonConnection daemon, CliContext context,
         CancellationToken ct)
     {
-        if (!AreGiven(flags)) throw new CliException("nothing to update: give --size, --copies or --every");
+        if (!AreGiven(flags)) throw new CliException("nothing to update: give --size, --copies or --copies-every");
         UpdateManagedVolumeRequest request = Read(name, flags);
         request.Node = await FindNodeAsync(daemon, flags.GetValue(_node), ct);
         await SendAsync(request, daemon, context, ct);
@@ -103,7 +103,7 @@ internal sealed class VolumeCopyFlags
         UpdateManagedVolumeRequest request = Read(volume.Name, flags);
         if (volume.Storage is not null)
             throw new CliException("a volume with --opt mounts other storage, which the cluster does not copy");
-        if (request.Copies == 0) throw new CliException("--every needs --copies");
+        if (request.Copies == 0) throw new CliException("--copies-every needs --copies");
 
         // Both calls fail on a node that is no manager, before anything is created.
         IReadOnlyList<ManagedVolumeState> known = await VolumeMoves.ListAsync(daemon, new() { Name = volume.Name }, ct)

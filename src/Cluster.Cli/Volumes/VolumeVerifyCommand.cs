@@ -24,7 +24,7 @@ internal sealed class VolumeVerifyCommand : VolumeCommand
     );
 
     private readonly Argument<string> _volume;
-    private readonly Option<bool> _checkOnly;
+    private readonly Option<bool> _dryRun;
     private readonly Option<string> _acceptDamage;
     private readonly Option<string> _format;
 
@@ -37,7 +37,7 @@ internal sealed class VolumeVerifyCommand : VolumeCommand
     {
         NodeFlag.Description = "Check only this node";
         _volume = One("VOLUME", "Volume name");
-        _checkOnly = Switch("--check-only", "Report damage, but repair nothing");
+        _dryRun = Switch("--dry-run", "Report damage, but repair nothing", "--check-only");
         _acceptDamage = Text(
             "--accept-damage",
             "Make this damaged snapshot or replica usable as it is, if no intact one is left; missing data becomes zeros"
@@ -48,11 +48,11 @@ internal sealed class VolumeVerifyCommand : VolumeCommand
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         string volume = flags.GetRequiredValue(_volume);
-        bool repairs = !flags.GetValue(_checkOnly);
+        bool repairs = !flags.GetValue(_dryRun);
         string? accepted = flags.GetValue(_acceptDamage);
         if (accepted is not null && !repairs)
         {
-            throw new CliException("--accept-damage changes a snapshot, so it cannot be combined with --check-only");
+            throw new CliException("--accept-damage changes a snapshot, so it cannot be combined with --dry-run");
         }
 
         // An invalid format must fail before a check that can take hours.

@@ -12,7 +12,7 @@ internal static class Confirmation
         await context.Error.FlushAsync(ct);
         using StreamReader input = new(context.OpenInput());
         string? answer = await input.ReadLineAsync(ct);
-        if (answer is null) throw new CliException($"no confirmation was given, so nothing was {verb}: use --force to skip the prompt");
+        if (answer is null) throw new CliException($"no confirmation was given, so nothing was {verb}: use --yes to skip the prompt");
         if (!IsYes(answer)) throw new CliException($"nothing was {verb}");
     }
 

@@ -36,7 +36,7 @@ internal static class RolloutText
     {
         string name = service.Spec.Name;
         UpdateStatus update = service.Update!;
-        string resume = update.IsPausedOnRequest ? $"--continue {name}" : name;
+        string resume = update.IsPausedOnRequest ? $"--resume {name}" : name;
         string text =
             $"the {(update.IsRollback ? "rollback" : "update")} of service {name} has {update.Message}. "
             + $"'cluster service update {resume}' resumes it";

@@ -33,7 +33,7 @@ internal sealed class ServiceProgress(ServiceRecord service, IEnumerable<TaskRec
     /// <summary>What is awaited, or the step of a canary or blue-green update, as an addition to a line; otherwise empty.</summary>
     public string Step => Service switch
     {
-        { Update.IsPausedOnRequest: true } => $"; paused until 'cluster service update --continue {Service.Spec.Name}'",
+        { Update.IsPausedOnRequest: true } => $"; paused until 'cluster service update --resume {Service.Spec.Name}'",
         { Gate: { Dependency.Length: > 0 } gate } => $"; the new version waits for {gate.Dependency}",
         { Update.Trial: { } trial } => $"; {trial.Describe(Service.Spec.Update)}",
         _ when Tasks.Where(static task => task.Hold.Length > 0).MinBy(static task => task.Slot) is { } held => $"; {held.Hold}",

@@ -120,7 +120,7 @@ class VolumeView extends View {
   backupCard(volume) {
     if (backupJobsOf(volume).length === 0) {
       return card(t('Backups'), nothing(t('No backup is scheduled for this volume:'),
-        `cluster volume backup create --to REPOSITORY --secret PASSWORD --schedule @daily ${volume.name}`));
+        `cluster volume backup create --to REPOSITORY --password-secret PASSWORD --schedule @daily ${volume.name}`));
     }
 
     const backUp = async () => {

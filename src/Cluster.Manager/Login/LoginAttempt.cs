@@ -198,7 +198,7 @@ internal sealed class LoginAttempt(
                 + "200 groups. An administrator can make it send only the groups that are assigned to the application";
         }
 
-        const string AddRule = "an administrator can add one with 'cluster auth rule add'";
+        const string AddRule = "an administrator can add one with 'cluster auth rule create'";
         bool lacksAddress =
             needed.Contains(LoginProvider.EmailClaim) && token.Claims.All(LoginProvider.EmailClaim).Count == 0;
         return lacksAddress && provider is { IsForPeople: true, TrustsEmail: false }

@@ -192,7 +192,7 @@ public static class ReceiverValidator
 
         return CheckUnused(
             spec,
-            ("wait", spec.Wait != TimeSpan.Zero),
+            ("delay", spec.Wait != TimeSpan.Zero),
             ("severity", spec.IsCriticalOnly),
             ("stack", !spec.Stacks.IsEmpty),
             ("cluster-name", spec.ClusterName.Length > 0)
@@ -203,7 +203,7 @@ public static class ReceiverValidator
     {
         if (spec.Wait < TimeSpan.Zero || spec.Wait > MaxWait)
         {
-            return Invalid("wait", "must be between 0s and 1h");
+            return Invalid("delay", "must be between 0s and 1h");
         }
 
         if (spec.Stacks.Count > MaxListItems)

@@ -151,14 +151,14 @@ public static class GitSourceValidator
 
         if (!url.IsHttps)
         {
-            return ClusterError.Invalid("--git-ca needs an HTTPS URL");
+            return ClusterError.Invalid("--git-ca-cert needs an HTTPS URL");
         }
 
         bool hasCertificate = source.CaCertificates.Contains("BEGIN CERTIFICATE", StringComparison.Ordinal);
         bool hasKey = source.CaCertificates.Contains("PRIVATE KEY", StringComparison.Ordinal);
         return hasCertificate && !hasKey
             ? null
-            : ClusterError.Invalid("--git-ca: the file must contain certificates in PEM, and no private key");
+            : ClusterError.Invalid("--git-ca-cert: the file must contain certificates in PEM, and no private key");
     }
 
     private static ClusterError? CheckDuration(string flag, TimeSpan duration) =>

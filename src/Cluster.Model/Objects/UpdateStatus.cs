@@ -65,7 +65,7 @@ public sealed record UpdateStatus
     /// <summary>Whether an update or rollback is running or paused.</summary>
     public bool IsOpen => IsGoingOn || IsPaused;
 
-    /// <summary>Whether a user has paused the update. Only <c>service update --continue</c> resumes it.</summary>
+    /// <summary>Whether a user has paused the update. Only <c>service update --resume</c> resumes it.</summary>
     public bool IsPausedOnRequest => IsPaused && Cause == UpdateCause.User;
 
     /// <summary>Stored since <see cref="FeatureLevels.Fourth"/>, like the next. Read <see cref="Cause"/>.</summary>

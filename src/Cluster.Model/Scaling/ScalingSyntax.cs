@@ -15,11 +15,11 @@ public static class ScalingSyntax
 
     public static string FormatRange(ScalingPolicy policy) => $"{policy.Min}{RangeMark}{policy.Max}";
 
-    /// <summary>Reads <c>cpu=60%,requests=200,memory=80%</c>, or <c>none</c>.</summary>
+    /// <summary>Reads <c>cpu=60%,requests=200,memory=80%</c>, or <c>off</c>, which was released as <c>none</c>.</summary>
     public static Result<ScalingTargets> ParseTargets(string text)
     {
         ScalingTargets targets = default;
-        if (text == "none") return targets;
+        if (text is "off" or "none") return targets;
         foreach (string field in text.Split(',', StringSplitOptions.TrimEntries))
         {
             ScalingTargets? next = field.Split('=') switch

@@ -37,7 +37,7 @@ public sealed class DockerHabitTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("backup", "restore", "--identity <", "age-keygen")]
+    [InlineData("backup", "restore", "--age-key-file <", "age-keygen")]
     [InlineData("context", "create", "--identity <", "written by")]
     [InlineData("context", "create", "--host <", "in the file")]
     public async Task Help_lists_a_flag_once_with_the_meaning_that_it_has_there(string noun, string verb, string flag, string meaning)

@@ -40,6 +40,15 @@ public sealed class JobCommandTests : IAsyncLifetime
     public async Task Refuses_what_makes_no_sense(string error, params string[] flags) =>
         Assert.Contains(error, await _daemon.FailAsync(["service", "create", "--name", "x", .. flags, "lab/web:1"]), StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData("off")]
+    [InlineData("")]
+    public async Task Ends_its_schedule(string value)
+    {
+        await _daemon.OkAsync("service", "update", "-d", "--schedule", value, "web");
+        Assert.Null(Assert.IsType<UpdateServiceRequest>(_daemon.Control.Changes[^1]).Spec.Schedule);
+    }
+
     [Fact]
     public async Task Global_job_completes_no_more_than_its_total_when_a_node_is_lost()
     {
@@ -82,6 +91,7 @@ public sealed class JobCommandTests : IAsyncLifetime
         string[] lines = (await _daemon.OkAsync("service", "runs", "web")).Split('\n');
         Assert.Matches("^DUE +STARTED +TOOK +STATE +SUCCEEDED +FAILED +MESSAGE", lines[0]);
         Assert.Matches("^2026-01-01T03:00:00Z +2026-01-01T03:00:00Z +1m30s +failed +1 +1 +task: non-zero exit", lines[3]);
+        Assert.Matches(@"^\S+Z\n2026-01-01T03:00:00Z\n$", await _daemon.OkAsync("service", "runs", "-q", "web"));
     }
 
     [Fact]

@@ -186,7 +186,7 @@ public sealed class NetworkCommandTests : IAsyncLifetime
         Assert.Contains("no confirmation was given", await _daemon.FailAsync("network", "prune"), StringComparison.Ordinal);
         _daemon.Input = "n\n";
         Assert.Contains("Continue? [y/N] cluster: nothing was removed", await _daemon.FailAsync("network", "prune"), StringComparison.Ordinal);
-        Assert.Equal("", await _daemon.OkAsync("network", "prune", "--force", "--filter", "label=colour"));
+        Assert.Equal("", await _daemon.OkAsync("network", "prune", "--yes", "--filter", "label=colour"));
         Assert.Equal("", await _daemon.OkAsync("network", "prune", "--force", "--filter", "label!=tier=back"));
         Assert.Equal("", await _daemon.OkAsync("network", "prune", "--force", "--filter", "until=2026-01-02T00:00:00Z"));
         Assert.Empty(_daemon.Control.Changes);

@@ -65,6 +65,15 @@ public sealed class NodeCommandTests : IAsyncLifetime
     public async Task Refuses_unknown_filters(string filter, string error) =>
         Assert.Contains(error, await _daemon.FailAsync("node", "ls", "--filter", filter), StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData("off")]
+    [InlineData("none")]
+    public async Task Initialises_without_an_external_CA(string value)
+    {
+        await _daemon.OkAsync("node", "init", "--external-ca", value);
+        Assert.Empty(_daemon.Node.Initialised!.Spec.ExternalCas);
+    }
+
     [Fact]
     public async Task Initialises_with_what_the_flags_say()
     {

@@ -354,7 +354,7 @@ public sealed class OtherCommandTests : IAsyncLifetime
     {
         CliResult result = await CliResult.OfAsync(noun.Split(' ', StringSplitOptions.RemoveEmptyEntries));
         Assert.Equal((0, ""), (result.ExitCode, result.Error));
-        Assert.Contains("Commands:", result.Output, StringComparison.Ordinal);
+        Assert.Contains(noun == "" ? "Setup commands:" : "Commands:", result.Output, StringComparison.Ordinal);
     }
 
     [Theory]

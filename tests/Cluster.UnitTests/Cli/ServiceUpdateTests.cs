@@ -57,6 +57,7 @@ public sealed class ServiceUpdateTests : IAsyncLifetime
 
     [Theory]
     [InlineData("--pause", UpdateAction.Pause)]
+    [InlineData("--resume", UpdateAction.Continue)]
     [InlineData("--continue", UpdateAction.Continue)]
     [InlineData("--abort", UpdateAction.Abort)]
     public async Task Steers_an_update(string flag, UpdateAction action)
@@ -262,6 +263,7 @@ public sealed class ServiceUpdateTests : IAsyncLifetime
                 + $"{path}.Env: - A=1; {path}.Env: + C=1; {path}.User: (not set) -> web\n"
                 + "1 local:m1 created\n",
             await _daemon.OkAsync("service", "history", "--no-trunc", "--format", "{{.Revision}} {{.By}} {{.Changes}}", "web"));
+        Assert.Equal("2\n1\n", await _daemon.OkAsync("service", "history", "-q", "web"));
         (web.PreviousSpec.Container.Image, web.Spec.Container.Image) = ($"web:1@sha256:{new string('a', 64)}", $"web:2@sha256:{new string('b', 64)}");
         Assert.Contains(
             " Image: web:1@sha256:aaaaaaaa -> web:2@sha256:bbbbbbbb; Env: - A=1; Env: + C=1; …\n",

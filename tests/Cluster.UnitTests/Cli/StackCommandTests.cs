@@ -221,6 +221,7 @@ public sealed class StackCommandTests : IAsyncLifetime
         Assert.Equal(
             "2 updated network app_back, updated secret app_key, created app_db, updated app_web\n1 created\n",
             await _daemon.OkAsync("stack", "history", "--no-trunc", "--format", "{{.Revision}} {{.Changes}}", "app"));
+        Assert.Equal("2\n1\n", await _daemon.OkAsync("stack", "history", "-q", "app"));
         Assert.Equal(
             [
                 "network app_back: Labels.tier: (not set) -> back",
@@ -338,6 +339,7 @@ public sealed class StackCommandTests : IAsyncLifetime
         _daemon.Control.Counts.AddRange([new ServiceCounts { Desired = 2, Running = 1 }, new ServiceCounts()]);
         _daemon.Control.Tasks.Add(Records.Task(1, 1, TaskState.Running));
         Assert.Equal("NAME      SERVICES\napp       1\n", await _daemon.OkAsync("stack", "ls"));
+        Assert.Equal("app\n", await _daemon.OkAsync("stack", "ls", "-q"));
         Assert.Equal("app_web 1/2\n", await _daemon.OkAsync("stack", "services", "app", "--format", "{{.Name}} {{.Replicas}}"));
         Assert.Equal("app_web.1\n", await _daemon.OkAsync("stack", "ps", "app", "--format", "{{.Name}}"));
         Assert.Equal("app_web.1\n", await _daemon.OkAsync("stack", "ps", "app", "--format", "{{.Name}}", "--filter", $"label={StackLabel}=app"));

@@ -30,7 +30,7 @@ internal static class CommandSurface
         foreach (Command verb in command.Subcommands)
         {
             surface.Add(path, [verb.Name, .. verb.Aliases]);
-            Add(surface, $"{path} {verb.Name}", verb);
+            foreach (string name in (string[])[verb.Name, .. verb.Aliases]) Add(surface, $"{path} {name}", verb);
         }
     }
 

@@ -51,7 +51,7 @@ public sealed class GitSourceValidatorTests
             ("--git-secret", Source with { Url = "http://git.test/app", Secret = "token" }),
             ("--git-secret", Source with { Url = "git@git.test:app" }),
             ("--git-host-key", Source with { Url = "git@git.test:app", Secret = "key", HostKeys = ["* AAAA"] }),
-            ("--git-ca", Source with { CaCertificates = "nonsense" }),
+            ("--git-ca-cert", Source with { CaCertificates = "nonsense" }),
             ("--git-interval", Source with { Interval = TimeSpan.Zero }),
         ];
         Assert.All(cases, static one => Assert.Contains(one.Flag, Refusal(one.Source), StringComparison.Ordinal));

@@ -58,8 +58,10 @@ public sealed class CertCommandTests : IAsyncLifetime
         Assert.Contains("was revoked", await FailAsync("node ls", "alice"), StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task Revokes_one_certificate_of_a_name_and_then_all()
+    [Theory]
+    [InlineData("--yes")]
+    [InlineData("--force")]
+    public async Task Revokes_one_certificate_of_a_name_and_then_all(string confirmation)
     {
         await OkAsync($"cert issue ann -o {FileOf("laptop")}");
         await OkAsync($"cert issue ann -o {FileOf("desktop")}");
@@ -71,7 +73,7 @@ public sealed class CertCommandTests : IAsyncLifetime
         Assert.Contains("give either", await FailAsync("cert revoke --all ann"), StringComparison.Ordinal);
         await OkAsync("node ls", "desktop");
 
-        await OkAsync("cert revoke --all --force");
+        await OkAsync($"cert revoke --all {confirmation}");
         Assert.Contains("was revoked", await FailAsync("node ls", "desktop"), StringComparison.Ordinal);
     }
 

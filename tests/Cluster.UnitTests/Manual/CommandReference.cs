@@ -1,10 +1,12 @@
+using System.CommandLine;
 using System.Text;
 using System.Text.RegularExpressions;
+using Cluster.Cli.Help;
 using Cluster.UnitTests.Cli.Fakes;
 
 namespace Cluster.UnitTests.Manual;
 
-/// <summary>The page of all commands, made of what each prints for <c>--help</c>.</summary>
+/// <summary>The page of all commands, made of the sections that each prints for <c>--help</c>.</summary>
 internal sealed partial class CommandReference
 {
     private const string Head =
@@ -14,90 +16,65 @@ internal sealed partial class CommandReference
         This page is generated from the help of the commands: `cluster COMMAND --help` prints the same text, and each command has a manual
         page, such as `man cluster-service-create`. The options of the daemon are [here](clusterd.md).
 
-        ## Options of every command
-
 
         """;
 
     private readonly StringBuilder _text = new(Head);
+    private readonly CommandTree _tree = new();
 
-    /// <summary>Of the commands that need no other before them.</summary>
-    private string[] _names = [];
-
-    /// <summary>The rows of these options.</summary>
-    private string[][] _common = [];
-
-    public static async Task<string> RenderAsync()
+    public static string Render()
     {
         CommandReference reference = new();
-        Dictionary<string, string[][]> root = await HelpAsync([]);
-        reference._common = root["Options"];
-        reference._names = [.. root["Commands"].Select(NameIn)];
-        reference.AddTable("Option", root["Options"]);
-        foreach (string[] row in root["Commands"]) await reference.AddAsync([NameIn(row)]);
+        reference.AddOverview();
+        foreach (string name in HelpGroups.TopLevel.SelectMany(static group => group.Names.Split(' '))) reference.Add(name);
         return reference._text.ToString().TrimEnd() + "\n";
     }
 
-    /// <summary>The sections of a command's help, each as rows of one or two columns.</summary>
-    private static async Task<Dictionary<string, string[][]>> HelpAsync(string[] command)
+    private void AddOverview()
     {
-        CliResult help = await CliResult.OfAsync([.. command, "--help"]);
-        return Section().Matches(help.Output).ToDictionary(
-            static section => section.Groups["name"].Value,
-            static section => section.Groups["lines"].Value.Split('\n', StringSplitOptions.RemoveEmptyEntries)
-                .Select(static line => Gap().Split(line.Trim(), 2)).ToArray());
+        foreach (IGrouping<string, HelpGroup> groups in HelpGroups.TopLevel.GroupBy(static group => group.Heading))
+            AddTable(groups.Key, groups.Select(static group => (string.Join(", ", group.Names.Split(' ').Select(Link)), group.Summary ?? "")));
+        _text.Append("## Options of every command\n\n");
+        AddTable(HelpPage.Of(_tree.Find("version")).Single(static section => section.Heading == HelpPage.GlobalOptions));
+
+        static string Link(string name) => $"[`{name}`](#cluster-{name})";
     }
 
-    /// <summary>The first, where a command has several: <c>list, ls</c>.</summary>
-    private static string NameIn(string[] row) => row[0].Split(' ', ',')[0];
-
-    private async Task AddAsync(string[] command)
+    private void Add(string path)
     {
-        Dictionary<string, string[][]> help = await HelpAsync(command);
-        string usage = help["Usage"][0][0];
-        _text.Append($"{new string('#', command.Length + 1)} {Words().Match(usage).Value.TrimEnd()}\n\n{Plain(help["Description"][0][0])}\n\n");
-        if (!help.TryGetValue("Commands", out string[][]? commands))
-        {
-            _text.Append($"```text\n{usage}\n```\n\n");
-            if (help.TryGetValue("Arguments", out string[][]? arguments)) AddTable("Argument", arguments);
-            AddTable("Option", [.. help["Options"].Where(row => !_common.Any(common => common.SequenceEqual(row)))]);
-        }
-        else if (command is ["container"])
+        Command command = _tree.Find(path).Command;
+        _text.Append($"{new string('#', path.Split(' ').Length + 1)} cluster {path}\n\n{Plain(command.Description ?? "")}\n\n");
+        IEnumerable<Command> verbs = command.Subcommands.Where(static verb => !verb.Hidden);
+        if (path == "container")
         {
             _text.Append("Most of these commands have a short name, and stand below under it: `cluster container run` is `cluster run`.\n\n");
-            foreach (string name in commands.Select(NameIn).Except(_names)) await AddAsync([.. command, name]);
+            verbs = verbs.Where(verb => _tree.Root.Subcommands.All(other => other.Description != verb.Description));
         }
-        else
-        {
-            foreach (string[] row in commands) await AddAsync([.. command, NameIn(row)]);
-        }
+
+        if (command.Action is not null) AddUsage(HelpPage.Of(_tree.Find(path)));
+        foreach (Command verb in verbs) Add($"{path} {verb.Name}");
     }
 
-    private void AddTable(string heading, string[][] rows)
+    /// <summary>The first two sections are the description and the usage.</summary>
+    private void AddUsage(IReadOnlyList<HelpSection> help)
     {
-        if (rows.Length == 0) return;
-        _text.Append($"| {heading} | |\n|---|---|\n");
-        foreach (string[] row in rows)
-        {
-            string name = row[0].Replace("|", @"\|", StringComparison.Ordinal);
-            _text.Append($"| `{name}` | {Plain(row.ElementAtOrDefault(1) ?? "")} |\n");
-        }
+        _text.Append($"```text\n{help[1].Rows[0].Label}\n```\n\n");
+        foreach (HelpSection section in help.Skip(2).Where(static one => one.Heading is not (HelpPage.GlobalOptions or HelpPage.Commands)))
+            AddTable(section);
+    }
 
+    private void AddTable(HelpSection section) => AddTable(
+        section.Heading, section.Rows.Select(static row => ($"`{row.Label.Replace("|", @"\|", StringComparison.Ordinal)}`", row.Description)));
+
+    private void AddTable(string heading, IEnumerable<(string Name, string Description)> rows)
+    {
+        _text.Append($"| {heading} | |\n|---|---|\n");
+        foreach ((string name, string description) in rows) _text.Append($"| {name} | {Plain(description)} |\n");
         _text.Append('\n');
     }
 
     /// <summary>A text in which Markdown finds nothing to obey.</summary>
     private static string Plain(string text) => Marks().Replace(text, @"\$0");
-
-    [GeneratedRegex(@"^(?<name>[A-Z]\w+):\n(?<lines>(  .*\n?)+)", RegexOptions.Multiline)]
-    private static partial Regex Section();
-
-    [GeneratedRegex("  +")]
-    private static partial Regex Gap();
-
-    /// <summary>Of a usage, the words before what is to be filled in: <c>cluster node ls</c>.</summary>
-    [GeneratedRegex("^([a-z-]+ ?)+")]
-    private static partial Regex Words();
 
     [GeneratedRegex(@"[|<>*_`\\]")]
     private static partial Regex Marks();

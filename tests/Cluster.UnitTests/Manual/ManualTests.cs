@@ -52,7 +52,7 @@ public sealed partial class ManualTests
     [Fact]
     public async Task The_page_of_all_commands_is_what_their_help_says()
     {
-        string current = await CommandReference.RenderAsync();
+        string current = CommandReference.Render();
         if (Environment.GetEnvironmentVariable(WriteVariable) == "1")
             await File.WriteAllTextAsync(Path.Combine(Sources.Root, Commands), current);
         Assert.True(

@@ -46,6 +46,8 @@ public sealed class ScalingCommandTests : IAsyncLifetime
 
     [Theory]
     [InlineData(6, "2..20", "--scale-on", "cpu=50%")]
+    [InlineData(6, "2..20", "--scale-on", "off", "--scale-at-add", "0 8 * * *=4")]
+    [InlineData(6, "2..20", "--scale-on", "none", "--scale-at-add", "0 8 * * *=4")]
     [InlineData(6, "1..8", "--replicas", "1..8")]
     [InlineData(4, "1..4", "--replicas", "1..4")]
     [InlineData(3, null, "--replicas", "3")]

@@ -24,10 +24,10 @@ public sealed class VolumeCopyCommandTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("give --size, --copies or --every", "update", "data")]
+    [InlineData("give --size, --copies or --copies-every", "update", "data")]
     [InlineData("use 1 to 5", "update", "--copies", "0", "data")]
     [InlineData("use 2s to 24h", "create", "--copies", "2", "--every", "1ms", "data")]
-    [InlineData("--every needs --copies", "create", "--every", "5s", "data")]
+    [InlineData("--copies-every needs --copies", "create", "--copies-every", "5s", "data")]
     [InlineData("does not copy", "create", "--copies", "2", "-o", "type=nfs", "-o", "device=:/x", "data")]
     public async Task Refuses_wrong_settings_before_anything_is_created(string advice, params string[] command)
     {

@@ -72,7 +72,7 @@ public sealed class VolumeDataCommandTests : IAsyncLifetime
     [InlineData("no such file: db:/../db", "cp", "db:/../db", "-")]
     [InlineData("--all-nodes needs a manager", "prune", "--force", "--all-nodes")]
     [InlineData("--keep-last 0: must be at least 1", "backup", "create", "--keep-last", "0", "db")]
-    [InlineData("--timeout: 'soon' is not a duration", "backup", "create", "--timeout", "soon", "db")]
+    [InlineData("--time-limit: 'soon' is not a duration", "backup", "create", "--timeout", "soon", "db")]
     public async Task Says_why_not(string reason, params string[] arguments)
     {
         CliResult result = await CliResult.OfAsync(["--socket", Socket, "volume", .. arguments]);

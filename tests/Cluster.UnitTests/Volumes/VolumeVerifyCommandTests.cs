@@ -96,7 +96,8 @@ public sealed class VolumeVerifyCommandTests : IAsyncLifetime
     [Theory]
     [InlineData("No such volume on this node: nope", "nope")]
     [InlineData("volume db has no snapshot nope", "--accept-damage", "nope", "db")]
-    [InlineData("cannot be combined with --check-only", "--accept-damage", "one", "--check-only", "db")]
+    [InlineData("cannot be combined with --dry-run", "--accept-damage", "one", "--dry-run", "db")]
+    [InlineData("cannot be combined with --dry-run", "--accept-damage", "one", "--check-only", "db")]
     [InlineData("unknown field 'Size'", "--format", "{{.Size}}", "db")]
     public async Task Says_why_not(string reason, params string[] arguments)
     {

@@ -22,7 +22,7 @@ internal sealed class DrillFlags
         Description = "Do not start this service, but restore its volumes; can be repeated",
         Arity = ArgumentArity.OneOrMore,
     };
-    private readonly Option<string> _timeout = new("--timeout")
+    private readonly Option<string> _timeout = new("--time-limit", "--timeout")
     {
         Description = "Time after which the whole drill fails (default: 3h)",
     };

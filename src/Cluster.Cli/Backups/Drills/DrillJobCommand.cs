@@ -91,7 +91,7 @@ internal sealed class DrillJobCommand : CliCommand
         }
         catch (Exception e) when (!ct.IsCancellationRequested && ErrorText.Describe(e) is { } error)
         {
-            string timedOut = $"it timed out after {GoDuration.Format(settings.Timeout)} (--timeout)";
+            string timedOut = $"it timed out after {GoDuration.Format(settings.Timeout)} (--time-limit)";
             return run.Result with { Error = limit.IsCancellationRequested ? timedOut : error };
         }
     }

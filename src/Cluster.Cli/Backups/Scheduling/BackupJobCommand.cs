@@ -41,7 +41,7 @@ internal sealed class BackupJobCommand : CliCommand
         {
             throw new CliException(
                 $"the backup timed out after {GoDuration.Format(timeout)}{repository.RetryNote}: "
-                    + "see 'cluster backup schedule --timeout'"
+                    + "see 'cluster backup schedule --time-limit'"
             );
         }
     }

@@ -30,7 +30,7 @@ internal sealed class ReplicaFlags : SpecFlags
         _targets = Text(
             "--scale-on",
             "Autoscaling target per task: cpu=60%,memory=80% of its limit (or its reservation, or one CPU), "
-                + "requests=200 per second through routes" + (isUpdate ? "; none: no target" : ""));
+                + "requests=200 per second through routes" + (isUpdate ? "; off: no target" : ""));
         _schedule = List(
             "--scale-at", "Scheduled minimum number of tasks, which applies until the next entry, such as '0 8 * * 1-5=10'",
             "schedule entry", "its cron expression");

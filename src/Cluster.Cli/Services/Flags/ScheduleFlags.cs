@@ -16,7 +16,7 @@ internal sealed class ScheduleFlags : SpecFlags
         _schedule = Text(
             "--schedule",
             "Cron schedule of the job: minute, hour, day of the month, month, day of the week, such as '0 3 * * *', or a macro such as @daily"
-                + (isUpdate ? "; '': only on request" : ""));
+                + (isUpdate ? "; off: only on request" : ""));
         _timeZone = Text("--timezone", "Time zone of the schedule, such as Europe/Berlin (default: UTC)");
         _overlap = Text("--overlap", "If the previous run is still active: skip the new one (default), or replace the old one");
         _missed = Text("--missed", "If a run was missed because the cluster had no leader: run later (default), or skip");
@@ -24,7 +24,8 @@ internal sealed class ScheduleFlags : SpecFlags
 
     public override ServiceSpec Apply(ServiceSpec spec, ParseResult flags)
     {
-        if (TextOr(flags, _schedule, spec.Schedule?.Cron) is not { } cron)
+        string? cron = TextOr(flags, _schedule, spec.Schedule?.Cron);
+        if (cron is null || (IsUpdate && cron == Spelling.Off))
         {
             if (!IsUpdate && IsGiven(flags, _schedule)) throw new CliException("--schedule is empty: give an expression such as '0 3 * * *'");
             Option? idle = new[] { _timeZone, _overlap, _missed }.FirstOrDefault(option => IsGiven(flags, option));

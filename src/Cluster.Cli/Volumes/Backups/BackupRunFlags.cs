@@ -4,7 +4,7 @@ using Cluster.Backups.Catalog;
 
 namespace Cluster.Cli.Volumes.Backups;
 
-/// <summary>The <c>--keep-…</c> and <c>--timeout</c> flags of the commands that make backups.</summary>
+/// <summary>The <c>--keep-…</c> and <c>--time-limit</c> flags of the commands that make backups.</summary>
 /// <param name="keepNote">The sentence of the help that says what giving a <c>--keep</c> flag changes.</param>
 internal sealed class BackupRunFlags(string keepNote)
 {
@@ -15,7 +15,7 @@ internal sealed class BackupRunFlags(string keepNote)
         .. RetentionPolicy.Periods.Select(period => (period, KeepOption(period, keepNote))),
     ];
 
-    private readonly Option<string> _timeout = new("--timeout")
+    private readonly Option<string> _timeout = new("--time-limit", "--timeout")
     {
         Description = "Time after which a backup fails, such as 30m; 0 for no limit (default: 12h)",
     };

@@ -23,7 +23,7 @@ internal sealed class VolumeBackupCreateCommand : VolumeBackupCommand
             context,
             "create",
             "Back up a snapshot of a volume with restic, now or on a schedule: cluster volume backup create "
-                + "--to /backups --secret backup-password --schedule @daily --keep-daily 7 db",
+                + "--to /backups --password-secret backup-password --schedule @daily --keep-daily 7 db",
             "--to"
         )
     {

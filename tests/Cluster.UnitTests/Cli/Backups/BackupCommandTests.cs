@@ -90,7 +90,7 @@ public sealed class BackupCommandTests : IAsyncLifetime
     {
         string identity = await WriteAsync("key", Identity);
         await _daemon.OkAsync("backup", "create", "--recipient", AgeKeys.Recipient, "-r", AgeKeys.OtherRecipient, BackupPath);
-        Assert.Contains("give --identity FILE", await _daemon.FailAsync("backup", "restore", BackupPath), StringComparison.Ordinal);
+        Assert.Contains("give --age-key-file FILE", await _daemon.FailAsync("backup", "restore", BackupPath), StringComparison.Ordinal);
         await _daemon.OkAsync("backup", "restore", "--identity", identity, BackupPath);
         Assert.Equal(_daemon.Control.Backup, _daemon.Node.Restored);
     }
@@ -103,7 +103,7 @@ public sealed class BackupCommandTests : IAsyncLifetime
         await File.WriteAllBytesAsync(BackupPath, file);
         await RefusesAsync("incorrect passphrase for", "--passphrase-file", wrong);
         await RefusesAsync("no terminal to prompt on: give --passphrase-file");
-        await RefusesAsync("encrypted with a passphrase: leave out --identity", "--identity", await WriteAsync("key", Identity));
+        await RefusesAsync("encrypted with a passphrase: leave out --age-key-file", "--identity", await WriteAsync("key", Identity));
 
         await File.WriteAllBytesAsync(BackupPath, file[..^1]);
         await RefusesAsync("cannot be opened: it is truncated or was modified", "--passphrase-file", right);

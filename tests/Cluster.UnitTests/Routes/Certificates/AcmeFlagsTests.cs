@@ -30,6 +30,15 @@ public sealed class AcmeFlagsTests : IAsyncLifetime
         Assert.Matches("auto\nACME profile: +p\n", await RunAsync("route config --acme-eab-kid off --acme-profile p"));
     }
 
+    [Theory]
+    [InlineData("--acme-ca-cert")]
+    [InlineData("--acme-ca")]
+    public async Task The_value_off_of_the_root_CA_is_not_read_as_a_file(string flag)
+    {
+        Assert.Matches("--acme-ca-cert: - must contain PEM certificates", await RunAsync($"route config {flag} -", "off"));
+        Assert.Matches("^ACME server: +off", await RunAsync($"route config {flag} off"));
+    }
+
     [Fact]
     [Needs("lego")]
     public async Task A_provider_is_checked_and_holds_its_secret()

@@ -27,7 +27,7 @@ public sealed class BackupRepositoryTests
         Assert.Null(ServiceSpecValidator.Validate(job));
         Assert.Equal(repository, BackupRepository.Of(job));
         Assert.Equal(VolumeSnapshotNames.Subpath, job.Container.Mounts[0].Subpath);
-        AssertRefused(repository with { S3Secret = s3Key.Length > 0 ? "" : "key" }, "--s3-secret");
+        AssertRefused(repository with { S3Secret = s3Key.Length > 0 ? "" : "key" }, "--s3-key-secret");
         AssertRefused(repository with { HostKeySecret = sshKey.Length > 0 ? "" : "host" }, "--host-key-secret");
     }
 

@@ -100,7 +100,7 @@ public sealed class VolumeJobTests : IDisposable
 
         (await time.Held.ReadAsync())();
 
-        (await job).AssertFailed("timed out after 43200 s (--timeout)");
+        (await job).AssertFailed("timed out after 43200 s (--time-limit)");
         Assert.Equal(["cat", "backup", "unlock"], Calls.Select(static call => call.Split(' ')[0]));
     }
 

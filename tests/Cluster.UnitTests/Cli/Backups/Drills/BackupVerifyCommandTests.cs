@@ -18,7 +18,7 @@ public sealed class BackupVerifyCommandTests
     [InlineData("web --skip-service db", "--skip-service db: no such service")]
     [InlineData("web -- true", "--service is missing")]
     [InlineData("--service web true", "--service needs a command")]
-    [InlineData("--timeout 0", "--timeout 0: must be between 1s and 168h")]
+    [InlineData("--time-limit 0", "--time-limit 0: must be between 1s and 168h")]
     [InlineData("--name a/b", "'a/b' cannot name a drill")]
     [InlineData("--backup abc --schedule @daily", "--backup cannot be used with --schedule")]
     [InlineData("--name web", "no such drill: web")]

@@ -35,7 +35,7 @@ internal sealed class NodeUpdateCommand : CliCommand
         Add(_timeout);
         _settings = new ClusterSettingFlags(this);
         _dryRun = Switch("--dry-run", "Without NODE: check the settings and show their effects, but change nothing");
-        _yes = Switch("--yes", "With --production: do not prompt for confirmation");
+        _yes = Switch("--yes", "With --production: do not prompt for confirmation", "-y");
         ValueNotNeededSince(NodeInitCommand.SnapshotsBySize, "--max-snapshots", "--snapshot-interval");
         _node = Added(new Argument<string?>("NODE")
         {

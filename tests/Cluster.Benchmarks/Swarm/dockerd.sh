@@ -1,18 +1,17 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2154 # shares its variables with the scripts of deploy/lab
-# Runs Debian's dockerd on a host of a lab, without installing it and without letting it write outside the lab.
+# Runs the dockerd of Debian testing on a host of a lab, without installing it and without letting it write outside the lab.
 
-# Links Docker's programs and iptables into the lab's program directory, and their libraries into $lab_state/lib.
+# Links Docker's programs, with its containerd and runc, and iptables into the lab's program directory, and the libraries of iptables into
+# $lab_state/lib.
 unpack_docker() {
-    local docker client iptables package directory name
-    docker=$(unpack_package docker.io)
-    client=$docker
-    [[ -x $client/usr/bin/docker ]] || client=$(unpack_package docker-cli) # a separate package since Debian 13
+    local docker iptables package directory name
+    docker=$(unpack_debian_testing docker)
     iptables=$(unpack_package iptables)
 
     mkdir -p "$lab_state"/{bin,lib}
     echo "$lab_state/bin" >"$lab_state/programs"
-    ln -s "$docker"/usr/sbin/{dockerd,docker-proxy} "$client/usr/bin/docker" "$lab_state/bin/"
+    ln -s "$docker"/bin/* "$lab_state/bin/"
     ln -s /usr/bin/tini-static "$lab_state/bin/docker-init"
     for name in iptables ip6tables; do
         ln -s "$iptables/usr/sbin/xtables-nft-multi" "$lab_state/bin/$name"
@@ -25,9 +24,13 @@ unpack_docker() {
 }
 
 # dockerd and containerd write to fixed paths in /etc, /opt, /run and, despite --data-root, /var/lib/docker. So each host
-# gets its own in a mount namespace. The arguments are $node_state, $node_run, $lab_state, and the command.
+# gets its own in a mount namespace. Its /sys must show its own network devices, or dockerd pauses for each endpoint
+# instead of reading the state of the bridge. The arguments are $node_state, $node_run, $lab_state, and the command.
 # shellcheck disable=SC2016 # expanded by the inner shell
 with_private_directories='
+    mount --no-mtab -t sysfs sysfs /opt
+    mount --no-mtab --rbind /sys/fs/cgroup /opt/fs/cgroup
+    mount --no-mtab --move /opt /sys
     mount --no-mtab -t overlay overlay -o "lowerdir=/etc,upperdir=$1/etc,workdir=$1/etc.work" /etc
     mount --no-mtab -t tmpfs tmpfs /opt
     mount --no-mtab --bind "$2" /run

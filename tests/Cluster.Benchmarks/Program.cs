@@ -73,17 +73,21 @@ internal static class Program
         if (args is [RouteBenchmark.Verb]) return await RouteBenchmark.MeasureAsync();
         if (args is [BalancerBenchmark.Verb]) return await BalancerBenchmark.MeasureAsync();
 
-        string[] unknown = [.. args.Except(Benchmarks.Select(benchmark => benchmark.Name), StringComparer.Ordinal)];
+        // It changes files, so it runs only when it is named.
+        bool writesHeadline = args.Contains(SwarmBenchmark.HeadlineVerb, StringComparer.Ordinal);
+        string[] names = [.. Benchmarks.Select(benchmark => benchmark.Name), SwarmBenchmark.HeadlineVerb];
+        string[] unknown = [.. args.Except(names, StringComparer.Ordinal)];
         if (unknown.Length > 0)
         {
             await Console.Error.WriteLineAsync(
-                $"there is no benchmark '{unknown[0]}'; there are: {string.Join(", ", Benchmarks.Select(benchmark => benchmark.Name))}");
+                $"there is no benchmark '{unknown[0]}'; there are: {string.Join(", ", names)}");
             return 1;
         }
 
         using Interruption interruption = new();
         try
         {
+            if (writesHeadline) await SwarmBenchmark.WriteHeadlineAsync(Console.Out, interruption.Token);
             foreach ((string name, Func<TextWriter, CancellationToken, Task> run) in Benchmarks)
             {
                 if (args.Length == 0 || args.Contains(name, StringComparer.Ordinal)) await run(Console.Out, interruption.Token);

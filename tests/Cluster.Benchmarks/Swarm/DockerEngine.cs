@@ -9,7 +9,7 @@ namespace Cluster.Benchmarks.Swarm;
 /// <summary>Docker's API on one host of the lab, whether dockerd or clusterd serves it.</summary>
 internal sealed class DockerEngine(string host) : IDisposable
 {
-    /// <summary>Version 1.41 is that of Docker 20.10, in Debian 12.</summary>
+    /// <summary>Both products serve version 1.41.</summary>
     private readonly HttpClient _http = new(
         new SocketsHttpHandler { UseProxy = false, ConnectCallback = (_, ct) => ConnectAsync(host, ct) }
     )

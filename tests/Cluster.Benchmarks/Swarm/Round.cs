@@ -10,6 +10,9 @@ internal sealed class Round(BenchmarkLab lab, DockerEngine engine, SwarmOptions 
     /// <summary>The manager that gets the requests, and runs the client container.</summary>
     public const string ClientHost = "m1";
 
+    /// <summary>How the titles of the measurements begin that the README quotes. Those of memory follow the node's role.</summary>
+    public const string Update = "Rolling update", Scale = "Scale", NodeLoss = "Node loss", AfterStart = "after start", Idle = "idle";
+
     public static readonly string[] Managers = ["m1", "m2", "m3"];
     public static readonly string[] Workers = ["w1", "w2"];
 
@@ -23,9 +26,10 @@ internal sealed class Round(BenchmarkLab lab, DockerEngine engine, SwarmOptions 
     public async Task<RoundResult> RunAsync(CancellationToken ct)
     {
         JsonNode version = await engine.GetAsync("version", ct);
-        RoundResult result = new(version.Text("Version"));
+        string containerd = await lab.RunAsync(["exec", ClientHost, "containerd", "--version"], ct);
+        RoundResult result = new(WithoutSuffix(version.Text("Version")), WithoutSuffix(containerd.Split(' ')[2]));
         await Task.Delay(PauseBetweenSteps, TimeProvider.System, ct);
-        await MeasureMemoryAsync("after start");
+        await MeasureMemoryAsync(AfterStart);
 
         int clientProcess = await ClientService.StartAsync(engine, ClientHost, ct);
         using ServiceProbe probe = await ServiceProbe.StartAsync(clientProcess, options.UseRoutingMesh);
@@ -34,20 +38,20 @@ internal sealed class Round(BenchmarkLab lab, DockerEngine engine, SwarmOptions 
         await MeasureStepAsync(Invariant($"Create {created.Replicas} replicas"), () => CreateAsync(created, probe, ct));
 
         ServiceState updated = created with { Version = "v2" };
-        await MeasureStepAsync(Invariant($"Rolling update of {updated.Replicas} replicas"), () =>
+        await MeasureStepAsync(Invariant($"{Update} of {updated.Replicas} replicas"), () =>
             UpdateAsync(updated, probe, ct)
         );
         await _service.WaitForCompletedUpdateAsync(ct);
 
         ServiceState scaled = updated with { Replicas = options.ScaledReplicas };
-        await MeasureStepAsync(Invariant($"Scale from {updated.Replicas} to {scaled.Replicas} replicas"), () =>
+        await MeasureStepAsync(Invariant($"{Scale} from {updated.Replicas} to {scaled.Replicas} replicas"), () =>
             UpdateAsync(scaled, probe, ct)
         );
 
         await Task.Delay(IdleBenchmark.IdleTime, TimeProvider.System, ct);
-        await MeasureMemoryAsync(Invariant($"idle with {scaled.Replicas} replicas in the cluster"));
+        await MeasureMemoryAsync(Invariant($"{Idle} with {scaled.Replicas} replicas in the cluster"));
 
-        await MeasureStepAsync("Node loss, until all replicas respond", () => LoseWorkerAsync(scaled, probe, ct));
+        await MeasureStepAsync($"{NodeLoss}, until all replicas respond", () => LoseWorkerAsync(scaled, probe, ct));
         await MeasureStepAsync("Leader loss, until the next write", () => LeaderLoss.MeasureAsync(lab, engine, ct));
         return result;
 
@@ -65,6 +69,9 @@ internal sealed class Round(BenchmarkLab lab, DockerEngine engine, SwarmOptions 
             result.Memory.Add($"Worker {when}", await NodeMemory.ReadMeanAsync(lab, Workers, ct));
         }
     }
+
+    /// <summary>Debian appends its own part, as in 28.5.2+dfsg4.</summary>
+    private static string WithoutSuffix(string version) => version.Split(['+', '~'])[0].Trim();
 
     private async Task<TimeSpan> CreateAsync(ServiceState wanted, ServiceProbe probe, CancellationToken ct)
     {

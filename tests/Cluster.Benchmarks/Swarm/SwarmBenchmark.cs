@@ -9,11 +9,27 @@ namespace Cluster.Benchmarks.Swarm;
 /// </summary>
 public static class SwarmBenchmark
 {
-    public static async Task RunAsync(TextWriter output, CancellationToken ct)
+    /// <summary>Runs the benchmark, and writes its results into the README and the manual.</summary>
+    public const string HeadlineVerb = "headline";
+
+    public static Task RunAsync(TextWriter output, CancellationToken ct) => CompareAsync(output, ct);
+
+    public static async Task WriteHeadlineAsync(TextWriter output, CancellationToken ct)
+    {
+        MarkedPage readme = new("README.md");
+        MarkedPage manual = new("docs/benchmarks.md");
+        await readme.CheckAsync(ct);
+        await manual.CheckAsync(ct);
+
+        SwarmReport report = await CompareAsync(output, ct);
+        await readme.ReplaceAsync(report.Headline(), ct);
+        await manual.ReplaceAsync($"\n\n{report.Tables()}\n", ct);
+        await output.WriteLineAsync($"\nUpdated {readme.Name} and {manual.Name}.");
+    }
+
+    private static async Task<SwarmReport> CompareAsync(TextWriter output, CancellationToken ct)
     {
         SwarmOptions options = SwarmOptions.FromEnvironment();
-        await output.WriteLineAsync(SwarmReport.DescribeSetup(options));
-
         List<RoundResult> cluster = [];
         List<RoundResult> swarm = [];
         for (int round = 1; round <= options.Rounds; round++)
@@ -24,7 +40,9 @@ public static class SwarmBenchmark
             cluster.Add(await MeasureAsync(BenchmarkLab.StartAsync, options, ct));
         }
 
-        await output.WriteAsync(SwarmReport.Format(cluster, swarm));
+        SwarmReport report = new(options, cluster, swarm);
+        await output.WriteAsync($"{report.Tables()}\n{report.KernelMemoryTable()}");
+        return report;
     }
 
     private static async Task<RoundResult> MeasureAsync(

@@ -31,6 +31,7 @@ internal static class PageQueries
         "paths" => Nodes.PathMatrixQuery.ReadAsync,
         "alerts" => static (daemon, _, ct) => AlertsPage.ReadAsync(daemon, ct),
         "failure-points" => static (daemon, _, ct) => NodeFailures.FailurePoints.ReadAsync(daemon, ct),
+        "unprotected" => static (daemon, _, ct) => Protection.UnprotectedQuery.ReadAsync(daemon, ct),
         "images" => static (daemon, _, ct) => ImagesAsync(daemon, ct),
         "routes" => static (daemon, _, ct) => RoutesAsync(daemon, ct),
         "volumes" => VolumeList.ReadAsync,

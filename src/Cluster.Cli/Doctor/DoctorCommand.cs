@@ -1,3 +1,4 @@
+using Cluster.Api.Protection;
 using Cluster.Api.V1;
 using Cluster.Client.Doctor;
 using Cluster.Model.Doctor;
@@ -11,6 +12,7 @@ internal sealed class DoctorCommand : CliCommand
     private static readonly TimeSpan LocalTimeout = TimeSpan.FromMinutes(1);
 
     private readonly Option<bool> _all;
+    private readonly Option<bool> _production;
     private readonly Option<string> _format;
     private readonly Argument<string[]> _nodes;
 
@@ -21,6 +23,10 @@ internal sealed class DoctorCommand : CliCommand
             "--all",
             "Check every node, and the ports and MTU between them (the default through a context)",
             "-a"
+        );
+        _production = Switch(
+            "--production",
+            "Also list what is unprotected, each with its fix, and exit with 1 unless nothing is; implies --all without NODE"
         );
         _format = Text("--format", "json, or a TEMPLATE such as '{{.Status}}'", "-f");
         _nodes = Added(
@@ -40,19 +46,88 @@ internal sealed class DoctorCommand : CliCommand
             throw new CliException("--all cannot be combined with node names");
         }
 
+        if (flags.GetValue(_production))
+        {
+            await CheckProductionAsync(daemon, names, flags.GetValue(_format), ct);
+            return;
+        }
+
         bool isOfCluster = flags.GetValue(_all) || names.Length > 0 || daemon.IsRemote;
         List<HostReport> reports = isOfCluster
             ? await CheckNodesAsync(daemon, names, ct)
             : [await CheckHostAsync(daemon, ct)];
-        string? formatted = ObjectFormat.Render(flags.GetValue(_format), DoctorReport.ToJson(reports));
-        foreach (string line in formatted is null ? DoctorReport.ToLines(reports) : [formatted])
+        await PrintAsync(flags.GetValue(_format), DoctorReport.ToJson(reports), DoctorReport.ToLines(reports));
+        ExitCode = HasFailure(reports) ? 1 : 0;
+    }
+
+    private async Task CheckProductionAsync(
+        DaemonConnection daemon,
+        string[] names,
+        string? format,
+        CancellationToken ct
+    )
+    {
+        ListUnprotectedResponse unprotected = await ListUnprotectedAsync(daemon, ct);
+        List<HostReport> reports = await CheckNodesIfAllowedAsync(daemon, names, ct);
+        bool isClean = unprotected.Groups.Count == 0 && !HasFailure(reports);
+        JsonObject json = DoctorReport.ToJson(reports);
+        json["Unprotected"] = UnprotectedList.ToJson(unprotected);
+        if (!isClean)
+        {
+            json["Status"] = "failure";
+        }
+
+        await PrintAsync(format, json, DoctorReport.ToLines(reports).Concat(UnprotectedText.Of(unprotected)));
+        ExitCode = isClean ? 0 : 1;
+    }
+
+    private async Task PrintAsync(string? format, JsonObject json, IEnumerable<string> text)
+    {
+        foreach (string line in ObjectFormat.Render(format, json) is { } formatted ? [formatted] : text)
         {
             await Output.WriteLineAsync(line);
         }
+    }
 
-        if (reports.SelectMany(static report => report.Findings).Any(static finding => finding.Failure))
+    private static bool HasFailure(List<HostReport> reports) =>
+        reports.SelectMany(static report => report.Findings).Any(static finding => finding.Failure);
+
+    private static async Task<ListUnprotectedResponse> ListUnprotectedAsync(
+        DaemonConnection daemon,
+        CancellationToken ct
+    )
+    {
+        try
         {
-            ExitCode = 1;
+            return await daemon.CallAsync(() => daemon.ClusterStatus.ListUnprotectedAsync(new(), daemon.Soon(ct)));
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
+        {
+            throw new CliException(
+                "this manager or the leader runs an older version, which cannot list what is unprotected: upgrade the managers"
+            );
+        }
+    }
+
+    /// <summary>Readers and teams may not examine the hosts, but still get their list.</summary>
+    private static async Task<List<HostReport>> CheckNodesIfAllowedAsync(
+        DaemonConnection daemon,
+        string[] names,
+        CancellationToken ct
+    )
+    {
+        try
+        {
+            return await CheckNodesAsync(daemon, names, ct);
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.PermissionDenied)
+        {
+            Finding denied = Finding.Failure(
+                Checks.Node,
+                "not checked: this identity may not examine the hosts",
+                "run it on a manager, or as an operator without a scope"
+            );
+            return [new HostReport { Name = "cluster", Findings = { denied.ToProto() } }];
         }
     }
 

@@ -1,3 +1,4 @@
+using Cluster.Api.Protection;
 using Cluster.Api.V1;
 using Cluster.Model.Time;
 using Grpc.Core;
@@ -21,7 +22,11 @@ internal sealed class StatusCommand : CliCommand
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
-        StatusReport report = new(await ReadAsync(daemon, ct));
+        GetStatusResponse answer = await ReadAsync(daemon, ct);
+
+        // Only a leader knows the receivers, and what is unprotected.
+        bool hasLeader = answer.HasSpareManagers;
+        StatusReport report = new(answer) { Unprotected = hasLeader ? await CountUnprotectedAsync(daemon, ct) : null };
         ClusterTime now = ClusterTime.FromUtc(Context.Time.GetUtcNow());
         string? formatted = ObjectFormat.Render(flags.GetValue(_format), StatusJson.Of(report));
         foreach (string line in formatted is null ? StatusText.Of(report, now) : [formatted])
@@ -29,8 +34,7 @@ internal sealed class StatusCommand : CliCommand
             await Output.WriteLineAsync(line);
         }
 
-        // Only a leader knows the receivers.
-        if (report.Answer.HasSpareManagers)
+        if (hasLeader)
         {
             await WarnOfSilentReceiversAsync(daemon, ct);
         }
@@ -59,6 +63,18 @@ internal sealed class StatusCommand : CliCommand
                     $"warning: alerts do not reach {receiver.Spec.Name}: {status.Error}"
                 );
             }
+        }
+    }
+
+    private static async Task<int?> CountUnprotectedAsync(DaemonConnection daemon, CancellationToken ct)
+    {
+        try
+        {
+            return (await daemon.ClusterStatus.ListUnprotectedAsync(new(), daemon.Soon(ct))).CountItems();
+        }
+        catch (RpcException) when (!ct.IsCancellationRequested)
+        {
+            return null; // the manager is older, or the leader has just gone; the list of problems does not depend on this
         }
     }
 

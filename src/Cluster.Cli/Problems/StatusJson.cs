@@ -10,7 +10,7 @@ internal static class StatusJson
     public static JsonObject Of(StatusReport report)
     {
         GetStatusResponse answer = report.Answer;
-        return new JsonObject
+        JsonObject json = new()
         {
             ["Status"] = report.Verdict,
             ["Managers"] = new JsonArray([.. answer.Managers.Select(Of)]),
@@ -34,6 +34,12 @@ internal static class StatusJson
             ["Omitted"] = answer.Omitted,
             ["Unknowns"] = JsonText.Of(answer.Unknowns),
         };
+        if (report.Unprotected is { } count)
+        {
+            json["Unprotected"] = count;
+        }
+
+        return json;
     }
 
     private static JsonObject Of(ManagerSummary manager) =>

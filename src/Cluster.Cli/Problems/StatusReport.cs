@@ -26,6 +26,9 @@ internal sealed class StatusReport
 
     public IReadOnlyList<ProblemRecord> Problems { get; }
 
+    /// <summary>The number of unprotected items, which has no part in the verdict. Null if no leader has told it.</summary>
+    public int? Unprotected { get; init; }
+
     /// <summary>The problems that need attention, without their consequences.</summary>
     public IReadOnlyList<ProblemRecord> Open { get; }
 

@@ -1,3 +1,4 @@
+using Cluster.Cli.Doctor;
 using Cluster.Model.Problems;
 using Cluster.Model.Time;
 using GetStatusResponse = Cluster.Api.V1.GetStatusResponse;
@@ -16,7 +17,13 @@ internal static class StatusText
     public static IEnumerable<string> Of(StatusReport report, ClusterTime now)
     {
         GetStatusResponse answer = report.Answer;
-        List<string> lines = [.. Summarize(answer), ""];
+        List<string> lines = [.. Summarize(answer)];
+        if (report.Unprotected is > 0 and int count)
+        {
+            lines.Add(Row("Risks:", $"{UnprotectedText.DescribeCount(count)}; see 'cluster doctor --production'"));
+        }
+
+        lines.Add("");
         foreach (ProblemRecord problem in report.Open.Concat(report.Expected))
         {
             lines.AddRange(Describe(report, problem, now));

@@ -174,7 +174,7 @@ public static class GitSourceCommands
             transaction.Put(
                 stack with
                 {
-                    Git = Paused(git with { Overtaken = null }, "after a restore from a backup"),
+                    Git = Paused(git with { Overtaken = null }, GitSync.AfterRestore),
                 }
             );
         }

@@ -1,5 +1,6 @@
 using Cluster.Control.Orchestrator;
 using Cluster.Control.Scheduler;
+using Cluster.Model.Backups;
 using Cluster.Model.Placement;
 
 namespace Cluster.Control.Volumes;
@@ -42,6 +43,7 @@ public static class PathClaims
             select SourceOf(mount, service, slot: 0);
         return claimed[true]
             .Union(mounted.OfType<string>())
+            .Union(view.Services.Select(RepositoryOf).OfType<string>())
             .Union(claimed[false])
             .Where(NodeInventory.IsPath)
             .Take(NodeInventory.MaxPaths)
@@ -56,6 +58,7 @@ public static class PathClaims
         {
             { Row: VolumeClaim claim } => claim.Key.IsPath,
             { Before: ClusterRecord before, After: ClusterRecord after } => before.FeatureLevel != after.FeatureLevel,
+            { Row: ServiceRecord } when RepositoryOf(change.Before) != RepositoryOf(change.After) => true,
             { Row: ServiceRecord } => !DataMountsOf(change.Before).SequenceEqual(DataMountsOf(change.After)),
             _ => false,
         };
@@ -162,6 +165,10 @@ public static class PathClaims
             || view.TasksOfService(service.Id)
                 .Any(static task => task.Status.State == TaskState.Running || task.Status.ExitCode is not null)
         );
+
+    /// <summary>Only the nodes know whether the directory of the scheduled backups is a share.</summary>
+    private static string? RepositoryOf(object? row) =>
+        row is ServiceRecord job && BackupLabels.IsScheduledJob(job) ? BackupScope.Of(job.Spec).Directory : null;
 
     private static IEnumerable<Mount> DataMountsOf(object? row) =>
         row is ServiceRecord { Removing: false } service

@@ -179,7 +179,8 @@ class OverviewView extends View {
           cluster.service.size === 0 && card(t('Services'), noServices()),
           managers()),
         card([t('Recent activity'), h('a', {href: '#/changes'}, t('All changes'))], latestChanges(7))),
-      card(t('Resource usage'), lazy('usage-charts', {scope: 'cluster'})));
+      card(t('Resource usage'), lazy('usage-charts', {scope: 'cluster'})),
+      lazy('unprotected-list', {key: 'unprotected'}));
   }
 }
 

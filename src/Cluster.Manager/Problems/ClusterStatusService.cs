@@ -18,6 +18,7 @@ internal sealed class ClusterStatusService(
     ProblemRunner runner,
     LeaderClient leader,
     ServiceCountCache counts,
+    Protection.ProtectionReport protection,
     NodeId self,
     TimeProvider time
 ) : V1.ClusterStatus.ClusterStatusBase
@@ -43,6 +44,11 @@ internal sealed class ClusterStatusService(
         V1.GetStatusRequest request,
         ServerCallContext context
     ) => Replies.Of(() => ReadHereAsync(request, context.CancellationToken));
+
+    public override Task<V1.ListUnprotectedResponse> ListUnprotected(
+        V1.ListUnprotectedRequest request,
+        ServerCallContext context
+    ) => Replies.Of(() => protection.ReadAsync(context.CancellationToken));
 
     /// <summary>
     /// Marks the managers that the status calls unreachable although their nodes are not down. The leader is asked only

@@ -88,7 +88,7 @@ internal sealed class LeaderSignals(
         };
 
         // One from the cluster's own root is only a stand-in.
-        return plan.Present is { } present && (plan.OwnSecret.Length > 0 || !present.IsInternal)
+        return plan is { IsInternal: false, Present: { } present }
             ? site with
             {
                 NotBefore = ClusterTime.FromUtc(present.NotBefore),

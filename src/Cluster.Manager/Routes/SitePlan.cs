@@ -39,6 +39,9 @@ internal sealed record SitePlan(string Host, ServiceId Service, SiteValidity? Pr
     /// <summary>Whether another stack's certificate covers the host, but may not serve it.</summary>
     public bool HasForeignCover { get; init; }
 
+    /// <summary>Whether the host has no certificate, or only one from the cluster's own root.</summary>
+    public bool IsInternal => Present is null || (OwnSecret.Length == 0 && Present.IsInternal);
+
     /// <summary>"cluster", "secret NAME" or the URL of an ACME server. Empty without a certificate.</summary>
     public string Issuer =>
         Present switch

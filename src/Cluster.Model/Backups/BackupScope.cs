@@ -26,6 +26,9 @@ public sealed record BackupScope(string Repository, bool HasAllData)
 
     private const int MaxNamedVolumes = 10;
 
+    /// <summary>Null unless the repository is a directory of the nodes.</summary>
+    public string? Directory => HostPaths.IsPath(Repository) ? Repository.TrimEnd('/') : null;
+
     public static BackupScope Of(ServiceSpec job) =>
         new(job.Labels.Get(BackupLabels.Address) ?? "", job.Labels.Get(Label) == AllData);
 
@@ -90,8 +93,12 @@ public sealed record BackupScope(string Repository, bool HasAllData)
             return "its node has not reported it yet";
         }
 
-        string directory = Repository.TrimEnd('/');
+        if (Directory is not { } directory)
+        {
+            return null;
+        }
+
         bool overlaps = HostPaths.Contains(place.Name, directory) || HostPaths.Contains(directory, place.Name);
-        return HostPaths.IsPath(Repository) && overlaps ? "it overlaps the repository's directory" : null;
+        return overlaps ? "it overlaps the repository's directory" : null;
     }
 }

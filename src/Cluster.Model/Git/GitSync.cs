@@ -6,6 +6,9 @@ namespace Cluster.Model.Git;
 /// </summary>
 public sealed record GitSync
 {
+    /// <summary>The <see cref="PausedBecause"/> that a restore sets. It is stored, so it must not change.</summary>
+    public const string AfterRestore = "after a restore from a backup";
+
     /// <summary>The author of the changes that a sync makes.</summary>
     public const string Actor = "git";
 

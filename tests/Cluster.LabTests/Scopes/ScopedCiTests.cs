@@ -254,7 +254,7 @@ public sealed class ScopedCiTests(SmallLabFixture fixture, ITestOutputHelper out
         // Its exit code depends on the load of the machine.
         string status = (await ci.RunAsync("cluster", "status")).Output;
         Assert.Contains("1 of 1", status, StringComparison.Ordinal);
-        Assert.DoesNotContain("prod", status, StringComparison.Ordinal);
+        Assert.DoesNotMatch("prod(?!uction)", status);
     }
 
     private static async Task BeRefusedProdAsync(CiMachine ci)

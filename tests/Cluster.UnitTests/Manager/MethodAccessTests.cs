@@ -67,7 +67,7 @@ public sealed partial class MethodAccessTests
         "CsiVolumes/GetCsiVolume", "CsiVolumes/ListCsiVolumes",
         "Logins/LogOut",
         "GitStacks/GetGitProgress",
-        "ClusterStatus/GetStatus", "DataPaths/GetPathMatrix",
+        "ClusterStatus/GetStatus", "ClusterStatus/ListUnprotected", "DataPaths/GetPathMatrix",
         "Forecasts/ForecastFailure", "Forecasts/ListFailurePoints",
     ];
 

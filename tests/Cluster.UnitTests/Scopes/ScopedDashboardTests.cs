@@ -68,6 +68,7 @@ public sealed partial class ScopedDashboardTests : IAsyncLifetime
         ["way"] = ("GET", "service", Denied),
         ["node"] = ("GET", "node", Reduced),
         ["failure-points"] = ("GET", "node", Reduced),
+        ["unprotected"] = ("GET", "node", Reduced),
         ["paths"] = ("GET", "node", Reduced),
         ["images"] = ("GET", "node", Reduced),
         ["routes"] = ("GET", "node", Reduced),

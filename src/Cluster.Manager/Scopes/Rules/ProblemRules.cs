@@ -8,6 +8,10 @@ internal static class ProblemRules
     public static IEnumerable<ScopeRule> All =>
         [
             new ScopeRule<GetStatusRequest, GetStatusResponse>("ClusterStatus/GetStatus") { Reduce = ReduceStatus },
+            new ScopeRule<ListUnprotectedRequest, ListUnprotectedResponse>("ClusterStatus/ListUnprotected")
+            {
+                Reduce = ReduceUnprotected,
+            },
             new ScopeRule<GetPathMatrixRequest, GetPathMatrixResponse>("DataPaths/GetPathMatrix")
             {
                 // Like the other problems of nodes, paths belong to no stack.
@@ -72,6 +76,16 @@ internal static class ProblemRules
             problem.NextCommand = view.Redact(problem.NextCommand);
             problem.CausedBy = shown.Contains(problem.CausedBy) ? problem.CausedBy : "";
         }
+    }
+
+    private static void ReduceUnprotected(ScopedView view, ListUnprotectedResponse list)
+    {
+        foreach (UnprotectedGroup group in list.Groups)
+        {
+            group.Items.Keep(item => view.Covers(item.Stack));
+        }
+
+        list.Groups.Keep(static group => group.Items.Count > 0);
     }
 
     /// <summary>No stack can be changed then.</summary>

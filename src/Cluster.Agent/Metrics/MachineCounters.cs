@@ -18,7 +18,7 @@ internal sealed record MachineCounters(TaskUsage Usage, int Processors, long Dis
         Api.V1.MachineUsage machine = MachineUsageReader.Read(now);
         (long received, long sent) = NetworkOf(LinesOf("/proc/self/net/route"), LinesOf("/proc/self/net/dev"));
         (long read, long written) = DisksOf(LinesOf("/proc/vmstat"));
-        DriveInfo disk = new(directory);
+        DiskUsage disk = DiskUsage.Of(directory);
         TaskUsage usage = new(default, now)
         {
             Cpu = TimeSpan.FromMicroseconds(machine.CpuMicroseconds),
@@ -29,8 +29,7 @@ internal sealed record MachineCounters(TaskUsage Usage, int Processors, long Dis
             ReadBytes = read,
             WrittenBytes = written,
         };
-        long diskUsed = disk.TotalSize - disk.TotalFreeSpace;
-        return new MachineCounters(usage, Environment.ProcessorCount, diskUsed, diskUsed + disk.AvailableFreeSpace);
+        return new MachineCounters(usage, Environment.ProcessorCount, disk.UsedBytes, disk.CapacityBytes);
     }
 
     /// <summary>Sums the devices that have routes, so that a bond and its members do not both count.</summary>

@@ -1,3 +1,4 @@
+using Cluster.Agent.Metrics;
 using Cluster.Containers.Containerd;
 using Cluster.Containers.Wire.Images;
 using Google.Protobuf.WellKnownTypes;
@@ -70,11 +71,7 @@ internal sealed partial class ImageGarbageCollector(
 
     private static bool CanBeHadAgain(Image image) => ImageInstaller.OriginOf(image) != ImageOrigin.Archive;
 
-    private bool IsFull()
-    {
-        DriveInfo disk = new(options.StateDirectory);
-        return disk.AvailableFreeSpace < disk.TotalSize / 100 * options.FreeDiskPercent;
-    }
+    private bool IsFull() => DiskUsage.Of(options.StateDirectory).HasLessFreeThan(options.FreeDiskPercent);
 
     private async Task MarkAsync(Image image, CancellationToken ct)
     {

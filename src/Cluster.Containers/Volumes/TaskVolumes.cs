@@ -1,3 +1,4 @@
+using Cluster.Agent.Metrics;
 using Cluster.Agent.Runtime;
 using Cluster.Containers.Mounts;
 using Cluster.Containers.Spec;
@@ -162,9 +163,5 @@ internal sealed class TaskVolumes(VolumeStore store, VolumeOrigins origins, Time
         return isChanged ? new KeptVolume(time.GetUtcNow(), usage.SizeBytes, usedFor) : null;
     }
 
-    private bool IsDiskAlmostFull()
-    {
-        DriveInfo disk = new(store.PathOf("."));
-        return disk.AvailableFreeSpace < disk.TotalSize / 100 * MinFreePercent;
-    }
+    private bool IsDiskAlmostFull() => DiskUsage.Of(store.PathOf(".")).HasLessFreeThan(MinFreePercent);
 }

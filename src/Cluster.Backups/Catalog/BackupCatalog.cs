@@ -43,8 +43,34 @@ internal sealed class BackupCatalog(IReadOnlyList<VolumeBackup> snapshots)
             throw new CliException($"the repository has backups of several clusters: choose one with --backup; {List}");
         }
 
-        return Backups.LastOrDefault(static backup => backup.IsComplete)
+        ClusterBackup newest =
+            Backups.LastOrDefault(static backup => backup.IsComplete)
             ?? throw new CliException($"no backup in the repository is complete: choose one with --backup; {List}");
+        if (FindConcurrent(newest) is not { } other)
+        {
+            return newest;
+        }
+
+        ClusterBackup original = other.Incarnation < newest.Incarnation ? other : newest;
+        ClusterBackup restored = original == other ? newest : other;
+        throw new CliException(
+            $"two clusters write to the repository: the original one has made backup {original.Id}, and one that was "
+                + $"restored from it, as in a rehearsal, has made {restored.Id}; choose one with --backup"
+        );
+    }
+
+    /// <summary>
+    /// Returns a cluster's backups, including those from before its restore. It leaves out those of another incarnation
+    /// that has run beside it, as in a rehearsal.
+    /// </summary>
+    public IReadOnlyList<ClusterBackup> OfCluster(string clusterId, ulong incarnation)
+    {
+        ClusterBackup[] all = [.. Backups.Where(backup => backup.ClusterId == clusterId)];
+        IEnumerable<ClusterBackup> sinceFirst = all.SkipWhile(backup => backup.Incarnation != incarnation);
+        HashSet<ulong?> others = [.. sinceFirst.Select(static backup => backup.Incarnation)];
+        others.Remove(incarnation);
+        others.Remove(null);
+        return [.. all.Where(backup => !others.Contains(backup.Incarnation) && !(backup.Incarnation > incarnation))];
     }
 
     /// <summary>Returns the volume's snapshot in this backup, or else its newest earlier one.</summary>
@@ -66,10 +92,17 @@ internal sealed class BackupCatalog(IReadOnlyList<VolumeBackup> snapshots)
     /// Returns the snapshots of a cluster's backups that the policy does not keep. It applies to the complete backups,
     /// and again to each volume id: so a volume that is missing, or has an empty successor, keeps its last backups.
     /// </summary>
-    public IReadOnlyList<VolumeBackup> FindExpired(string clusterId, RetentionPolicy policy)
+    public IReadOnlyList<VolumeBackup> FindExpired(string clusterId, ulong incarnation, RetentionPolicy policy)
     {
-        ClusterBackup[] own = [.. Backups.Where(backup => backup.ClusterId == clusterId)];
+        IReadOnlyList<ClusterBackup> own = OfCluster(clusterId, incarnation);
         if (own.LastOrDefault(static backup => backup.IsComplete) is not { } newest)
+        {
+            return [];
+        }
+
+        // The first backup after a restore cannot tell yet whether the original cluster still runs.
+        bool isFirst = own.Count(backup => backup.IsComplete && backup.Incarnation == incarnation) == 1;
+        if (isFirst && own.Any(backup => backup.Incarnation < incarnation))
         {
             return [];
         }
@@ -80,7 +113,11 @@ internal sealed class BackupCatalog(IReadOnlyList<VolumeBackup> snapshots)
         backups.UnionWith(own.Where(backup => backup.State.TakenAt > newest.State.TakenAt));
         HashSet<VolumeBackup> kept = [.. backups.SelectMany(static backup => backup.Snapshots)];
 
-        VolumeBackup[] all = [.. snapshots.Where(one => one.Tags.Contains(ClusterBackup.ClusterTag + clusterId))];
+        IEnumerable<VolumeBackup> ofOthers = Backups.Except(own).SelectMany(static backup => backup.Snapshots);
+        VolumeBackup[] all =
+        [
+            .. snapshots.Where(one => one.Tags.Contains(ClusterBackup.ClusterTag + clusterId)).Except(ofOthers),
+        ];
         foreach (
             IGrouping<string, VolumeBackup> volume in all.Where(static one => one.IsOfVolume)
                 .GroupBy(ClusterBackup.DataIdOf)
@@ -91,5 +128,18 @@ internal sealed class BackupCatalog(IReadOnlyList<VolumeBackup> snapshots)
         }
 
         return [.. all.Where(snapshot => !kept.Contains(snapshot))];
+    }
+
+    /// <summary>Returns a complete backup that another incarnation has made between this one and its predecessor.</summary>
+    private ClusterBackup? FindConcurrent(ClusterBackup newest)
+    {
+        ClusterBackup[] earlier = [.. Backups.Where(backup => backup.IsComplete && backup != newest)];
+        if (newest.Incarnation is null || !earlier.Any(backup => backup.Incarnation == newest.Incarnation))
+        {
+            return null;
+        }
+
+        ClusterBackup last = earlier.Last(static backup => backup.Incarnation is not null);
+        return last.Incarnation == newest.Incarnation ? null : last;
     }
 }

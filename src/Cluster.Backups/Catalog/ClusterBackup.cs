@@ -24,6 +24,9 @@ internal sealed class ClusterBackup
     /// <summary>Has the <see cref="SavedVolume.Id"/> of a place that has no identity.</summary>
     public const string PlaceTag = "place=";
 
+    /// <summary>On the state: <see cref="SavedState.Incarnation"/>.</summary>
+    public const string IncarnationTag = "incarnation=";
+
     private const string FileTag = "file=";
     private const string ErrorsTag = "errors=";
     private const string SnapshotsTag = "snapshots=";
@@ -50,6 +53,12 @@ internal sealed class ClusterBackup
     public VolumeBackup? Record { get; }
 
     public string ClusterId => BackupTags.ValueOf(State.Tags, ClusterTag) ?? "";
+
+    /// <summary>Tells a cluster from one that was restored from it. Null if an earlier release has made the backup.</summary>
+    public ulong? Incarnation =>
+        ulong.TryParse(BackupTags.ValueOf(State.Tags, IncarnationTag), CultureInfo.InvariantCulture, out ulong number)
+            ? number
+            : null;
 
     public bool IsComplete => Status == "complete";
 

@@ -42,6 +42,7 @@ internal sealed class SavedState
         using BackupCheck check = new(name);
         check.Add(content.Span);
         SnapshotHeader header = check.End();
+        Incarnation = header.Incarnation;
 
         int position = SnapshotFormat.Magic.Length;
         ReadMessage(ref position);
@@ -70,6 +71,9 @@ internal sealed class SavedState
     public ReadOnlyMemory<byte> Content { get; }
 
     public string ClusterId => _cluster.Id;
+
+    /// <summary>Each restore begins a higher one, and keeps the cluster's id.</summary>
+    public ulong Incarnation { get; }
 
     public int FeatureLevel => _cluster.FeatureLevel;
 

@@ -66,7 +66,7 @@ internal sealed class DrillRun(DaemonConnection daemon, CliContext context, Serv
     )
     {
         long started = context.Time.GetTimestamp();
-        ClusterBackup backup = DrillSource.Choose(catalog, live.ClusterId, settings.Backup);
+        ClusterBackup backup = DrillSource.Choose(catalog, live.ClusterId, live.Incarnation, settings.Backup);
         JobStatus backupJob = BackupSchedule.RequireJob(live.Services).Job!;
         string warning = string.Join(
             "; ",

@@ -15,16 +15,14 @@ internal static class DrillSource
     private static readonly TimeSpan EmptyIsSuspectFor = TimeSpan.FromDays(7);
 
     /// <summary>Unlike a restore, a drill must not pass over a damaged backup to an earlier one.</summary>
-    public static ClusterBackup Choose(BackupCatalog catalog, string clusterId, string? id)
+    public static ClusterBackup Choose(BackupCatalog catalog, string clusterId, ulong incarnation, string? id)
     {
         if (id is not null)
         {
             return catalog.Choose(id);
         }
 
-        return catalog
-            .Backups.Where(one => one.ClusterId == clusterId)
-            .LastOrDefault(static one => one.IsComplete || one.IsDamaged)
+        return catalog.OfCluster(clusterId, incarnation).LastOrDefault(static one => one.IsComplete || one.IsDamaged)
             ?? throw new CliException(
                 "the repository has no complete backup of this cluster: 'cluster backup run' makes one"
             );

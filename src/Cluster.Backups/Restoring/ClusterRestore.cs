@@ -261,7 +261,8 @@ internal sealed class ClusterRestore(
         if (BackupLabels.FindScheduledJob(services) is { } job)
         {
             await context.Output.WriteLineAsync(
-                $"Scheduled backups resume, to {BackupRepository.Of(job.Spec).Address}."
+                $"Scheduled backups resume, to {BackupRepository.Of(job.Spec).Address}. "
+                    + "If this is a rehearsal, stop them now: cluster backup unschedule"
             );
         }
 

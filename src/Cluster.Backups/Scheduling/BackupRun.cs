@@ -106,7 +106,12 @@ internal sealed class BackupRun(
     }
 
     private Task WriteAsync(string file, Func<Stream, Task> writeAsync, CancellationToken ct) =>
-        repository.WriteAsync(file, [.. Tags, ClusterBackup.TagOfFile(file)], writeAsync, ct);
+        repository.WriteAsync(
+            file,
+            [.. Tags, ClusterBackup.TagOfFile(file), $"{ClusterBackup.IncarnationTag}{_state.Incarnation}"],
+            writeAsync,
+            ct
+        );
 
     private async Task<IReadOnlyList<SavedImage>> SaveImagesAsync(BackupCatalog catalog, CancellationToken ct)
     {
@@ -174,6 +179,7 @@ internal sealed class BackupRun(
         {
             IReadOnlyList<VolumeBackup> expired = (await repository.ListAsync(ct)).FindExpired(
                 _state.ClusterId,
+                _state.Incarnation,
                 schedule.Keep
             );
             if (expired.Count == 0)

@@ -11,6 +11,8 @@ namespace Cluster.UnitTests.Cli.Backups;
 public sealed class BackupCatalogTests
 {
     private const string Own = "own";
+    private const ulong Original = 1;
+    private const ulong Restored = 1_800_000_000;
 
     private static readonly DateTimeOffset Monday = new(2027, 3, 1, 3, 0, 0, TimeSpan.Zero);
 
@@ -46,7 +48,7 @@ public sealed class BackupCatalogTests
         _snapshots.RemoveAll(snapshot => snapshot.Id == "b-data");
         BackupCatalog catalog = Catalog;
 
-        ClusterBackup chosen = DrillSource.Choose(catalog, Own, id: null);
+        ClusterBackup chosen = DrillSource.Choose(catalog, Own, Original, id: null);
 
         Assert.Equal("b", chosen.Id);
         Assert.Equal(
@@ -120,9 +122,61 @@ public sealed class BackupCatalogTests
         Add("a", day: 1);
         Add("b", day: 2);
 
-        IEnumerable<string> expired = Catalog.FindExpired(Own, RetentionPolicy.Parse("last=1")).Select(one => one.Id);
+        IEnumerable<string> expired = Catalog.FindExpired(Own, Original, RetentionPolicy.Parse("last=1")).Select(one => one.Id);
 
         Assert.Equal(["a-data", "a-record", "a-state"], expired.Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public void A_rehearsal_and_its_original_expire_only_their_own_backups()
+    {
+        AddRehearsal();
+
+        Expire("last=1", Restored);
+
+        Assert.Equal(["a", "b", "rehearsal-2"], Catalog.Backups.Select(one => one.Id));
+
+        Expire("last=1", Original);
+
+        Assert.Equal(["b-data", "rehearsal-2-data"], _snapshots.Where(one => one.IsOfVolume).Select(one => one.Id));
+        Assert.All(Catalog.Backups, one => Assert.True(one.IsComplete));
+    }
+
+    [Fact]
+    public void Neither_a_restore_nor_a_drill_takes_a_rehearsal_for_the_original()
+    {
+        AddRehearsal();
+
+        Assert.Equal("b", DrillSource.Choose(Catalog, Own, Original, id: null).Id);
+        Assert.Contains(
+            "the original one has made backup b, and one that was restored from it, as in a rehearsal, has made rehearsal-2",
+            Assert.Throws<CliException>(() => Catalog.Choose(null)).Message,
+            StringComparison.Ordinal
+        );
+
+        Add("c", day: 4, incarnation: Original);
+        Add("d", day: 5, incarnation: Original);
+
+        Assert.Equal("d", Catalog.Choose(null).Id);
+    }
+
+    [Fact]
+    public void A_restored_cluster_takes_over_the_backups_of_the_lost_one()
+    {
+        Add("released", day: 0);
+        Add("lost", day: 1, incarnation: Original);
+
+        Assert.Equal("lost", DrillSource.Choose(Catalog, Own, Restored, id: null).Id);
+
+        Add("new", day: 2, incarnation: Restored);
+
+        Assert.Equal("new", Catalog.Choose(null).Id);
+        Assert.Empty(Catalog.FindExpired(Own, Restored, RetentionPolicy.Parse("last=1")));
+
+        Add("next", day: 3, incarnation: Restored);
+        Expire("last=1", Restored);
+
+        Assert.Equal(["next"], Catalog.Backups.Select(one => one.Id));
     }
 
     [Fact]
@@ -157,18 +211,27 @@ public sealed class BackupCatalogTests
     private static IEnumerable<string> TagsOf(int volumeId) =>
         new BackupTags(new VolumeIdentity((UInt128)volumeId, 1), 10, Cluster.Model.Specs.Labels.Empty).Format();
 
-    private void Expire(string policy)
+    private void Expire(string policy, ulong incarnation = Original)
     {
-        IReadOnlyList<VolumeBackup> expired = Catalog.FindExpired(Own, RetentionPolicy.Parse(policy));
+        IReadOnlyList<VolumeBackup> expired = Catalog.FindExpired(Own, incarnation, RetentionPolicy.Parse(policy));
         _snapshots.RemoveAll(expired.Contains);
     }
 
+    private void AddRehearsal()
+    {
+        Add("a", day: 0, incarnation: Original);
+        Add("rehearsal-1", day: 1, incarnation: Restored);
+        Add("b", day: 2, incarnation: Original);
+        Add("rehearsal-2", day: 3, incarnation: Restored);
+    }
+
     /// <summary>Adds a run. Without a number of errors it has no record, and without a volume id no volume.</summary>
-    private void Add(string id, int day, int? errors = 0, int? volumeId = 1, string cluster = Own)
+    private void Add(string id, int day, int? errors = 0, int? volumeId = 1, string cluster = Own, ulong? incarnation = null)
     {
         DateTimeOffset time = Monday.AddDays(day);
         string[] tags = [$"backup={id}", $"cluster={cluster}"];
-        _snapshots.Add(new($"{id}-state", "(cluster)", time, [.. tags, "file=cluster.backup"]) { IsOfVolume = false });
+        string[] state = incarnation is null ? ["file=cluster.backup"] : ["file=cluster.backup", $"incarnation={incarnation}"];
+        _snapshots.Add(new($"{id}-state", "(cluster)", time, [.. tags, .. state]) { IsOfVolume = false });
         if (volumeId is { } volume)
         {
             _snapshots.Add(

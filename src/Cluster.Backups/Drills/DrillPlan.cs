@@ -143,6 +143,11 @@ internal sealed class DrillPlan
         {
             yield return $"not started, because {reason}";
         }
+        else if (service.Spec.Name != _selection.CommandService && VolumesOf(service.Spec).Any())
+        {
+            // A newly initialized database is healthy too.
+            yield return "no command checks the content of its data";
+        }
 
         foreach (Mount mount in service.Spec.Container.Mounts.Where(mount => LacksData(service.Spec, mount)))
         {

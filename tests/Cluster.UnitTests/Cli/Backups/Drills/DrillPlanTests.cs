@@ -94,6 +94,17 @@ public sealed class DrillPlanTests
     }
 
     [Fact]
+    public void Says_that_only_a_command_verifies_the_content_of_data()
+    {
+        Add("shop_db", "data");
+        SavedVolume data = Saved("data", "w1", "shop_db");
+        DrillSettings withCommand = DrillSettings.Default with { Service = "shop_db", Command = ["psql"] };
+
+        Assert.Equal(["service shop_db: no command checks the content of its data"], Plan(DrillSettings.Default, data).Gaps);
+        Assert.Empty(Plan(withCommand, data).Gaps);
+    }
+
+    [Fact]
     public void A_service_follows_its_volume_to_another_node()
     {
         _old.AddService("db", "data", 1, "node.hostname==w1");

@@ -18,8 +18,7 @@ internal static class RestoredIdentities
     /// <returns>Whether to revoke all identities.</returns>
     public static async Task<bool> DecideAsync(CliContext context, bool? given, CancellationToken ct)
     {
-        bool canAsk = context is { IsInputTerminal: true, IsTerminal: true };
-        if (given is not null || !canAsk)
+        if (given is not null || !Confirmation.CanAsk(context))
         {
             return given ?? false;
         }

@@ -1,6 +1,9 @@
 using Cluster.Api.V1;
 using Cluster.Client.Clones;
 using Cluster.Client.Stacks;
+using Cluster.Model.Volumes;
+using SecretKind = Cluster.Model.States.SecretKind;
+using StackRecord = Cluster.Model.Objects.StackRecord;
 
 namespace Cluster.Cli.Stacks;
 
@@ -11,6 +14,7 @@ namespace Cluster.Cli.Stacks;
 internal sealed class StackRemoveCommand : CliCommand
 {
     private readonly Option<bool> _detach;
+    private readonly Option<bool> _yes;
     private readonly Option<TimeSpan?> _timeout = TimeoutFlag.Create();
     private readonly Argument<string[]> _stacks;
 
@@ -18,6 +22,7 @@ internal sealed class StackRemoveCommand : CliCommand
         : base(context, "rm", "Remove stacks: their services, networks, secrets and configs; volumes stay, except a clone's", "remove", "down")
     {
         _detach = Switch("--detach", "Do not wait until everything is removed", "-d");
+        _yes = Switch("--yes", "Do not ask for confirmation", "-y");
         Add(_timeout);
         _stacks = OneOrMore("STACK", "Stack name, id or id prefix");
     }
@@ -32,6 +37,7 @@ internal sealed class StackRemoveCommand : CliCommand
         async Task RemoveAsync(string name)
         {
             Stack stack = await daemon.GetStackAsync(name, ct);
+            if (!flags.GetValue(_yes)) await ConfirmAsync(daemon, stack, ct);
             await daemon.ChangeAsync(
                 id => daemon.Control.RemoveStackAsync(new RemoveStackRequest { RequestId = id, StackId = stack.Id }, daemon.Soon(ct)), ct);
             removed.Add(stack);
@@ -49,5 +55,31 @@ internal sealed class StackRemoveCommand : CliCommand
                 await Output.WriteLineAsync(stack.Name);
             }
         }
+    }
+
+    /// <summary>A database keeps the password with which it was initialized, and no command shows a secret.</summary>
+    private async Task ConfirmAsync(DaemonConnection daemon, Stack stack, CancellationToken ct)
+    {
+        if (!Confirmation.CanAsk(Context) || stack.Removing || stack.CloneInfo is not null) return;
+        HashSet<string> needed =
+        [
+            .. (await daemon.ListStackServicesAsync(stack, ct))
+                .Select(static row => row.Service.Spec.ToModel().Container)
+                .Where(static container => container.Mounts.Any(static mount => mount.IsNamedVolume() || mount.IsDataPath()))
+                .SelectMany(static container => container.Secrets)
+                .Select(static secret => secret.Name),
+        ];
+        string[] lost =
+        [
+            .. (await daemon.ListSecretsAsync(SecretKind.Secret, ct))
+                .Where(secret => secret.Labels.Get(StackRecord.Label) == stack.Name)
+                .Select(static secret => secret.Name)
+                .Where(needed.Contains)
+                .Distinct()
+                .Order(StringComparer.Ordinal),
+        ];
+        if (lost.Length == 0) return;
+        await Confirmation.AskAsync(
+            Context, $"The data of stack {stack.Name} stays, but this deletes secrets that it may need: {string.Join(", ", lost)}. Continue?", ct);
     }
 }

@@ -12,6 +12,7 @@ namespace Cluster.Cli.Volumes;
 internal sealed class VolumeRemoveCommand : VolumeCommand
 {
     private readonly Option<bool> _force;
+    private readonly Option<bool> _yes;
     private readonly Argument<string[]> _volumes;
 
     public VolumeRemoveCommand(CliContext context)
@@ -19,7 +20,8 @@ internal sealed class VolumeRemoveCommand : VolumeCommand
             "Remove volumes with their data, copies and snapshots; use --node for volumes on another node", "remove")
     {
         _volumes = OneOrMore("VOLUME", "Volume name");
-        _force = Switch("--force", "Do not fail if a volume does not exist; forget a CSI volume whose removal is stuck", "-f");
+        _force = Switch("--force", "Do not ask, nor fail if a volume does not exist; forget a CSI volume whose removal is stuck", "-f");
+        _yes = Switch("--yes", "Do not ask for confirmation", "-y");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct) =>
@@ -44,8 +46,10 @@ internal sealed class VolumeRemoveCommand : VolumeCommand
             List<VolumeNode> meant = owners.Count > 0 ? owners : keepers;
             if (!meant.Exists(static node => node.IsHere))
             {
-                if (flags.GetValue(_force)) return;
-                throw new CliException(Elsewhere(name, owners.Count > 0 ? "is" : "has snapshots", meant));
+                if (owners.Count > 0) throw new CliException(Elsewhere(name, "is", owners));
+                if (!flags.GetValue(_force)) throw new CliException(Elsewhere(name, "has snapshots", keepers));
+                if (keepers.Count > 0) await Context.Error.WriteLineAsync(Elsewhere(name, "still has snapshots", keepers));
+                return;
             }
 
             spared = keepers.FindAll(node => !node.IsHere
@@ -61,13 +65,29 @@ internal sealed class VolumeRemoveCommand : VolumeCommand
             ?? (owners is [{ Found.Managed.Count: > 0 } only]
                 ? only
                 : VolumeNode.Choose(owners, $"volume {name}", static _ => true));
-        if (owner is not null) await VolumeRemoval.RemoveAsync(owner, name, ct);
 
         // Snapshots stay behind when a volume moves. With several volumes of one name, nobody knows whose they are.
-        if (owners.Count > 1) return;
+        if (owners.Count > 1) keepers.Clear();
+        if (!flags.GetValue(_force) && !flags.GetValue(_yes)) await ConfirmAsync(name, owner, keepers, ct);
+        if (owner is not null) await VolumeRemoval.RemoveAsync(owner, name, ct);
         foreach (VolumeNode keeper in keepers)
             await keeper.AskAsync(new VolumeRequest { Action = VolumeAction.Remove, Volume = name }, ct);
-        if (spared.Count > 0) await Context.Error.WriteLineAsync(Elsewhere(name, "still has snapshots", spared));
+        if (owners.Count <= 1 && spared.Count > 0) await Context.Error.WriteLineAsync(Elsewhere(name, "still has snapshots", spared));
+    }
+
+    /// <summary>A plain volume goes without a question, as in Docker.</summary>
+    private async Task ConfirmAsync(string name, VolumeNode? owner, List<VolumeNode> keepers, CancellationToken ct)
+    {
+        if (!Confirmation.CanAsk(Context)) return;
+        List<string> lost = [];
+        if (owner?.IsCurrent(name) == true) lost.Add("the data that a service has stored in it");
+        if (owner?.Found.Managed.Contains(name) == true) lost.Add("its replicas");
+        int snapshots = keepers.Append(owner).OfType<VolumeNode>()
+            .SelectMany(node => node.SnapshotsOf(name))
+            .Count(static snapshot => !VolumeSnapshotNames.IsCopy(snapshot.Name));
+        if (snapshots > 0) lost.Add(snapshots == 1 ? "its snapshot" : $"its {snapshots} snapshots");
+        if (lost.Count == 0) return;
+        await Confirmation.AskAsync(Context, $"This deletes volume {name} with {string.Join(" and ", lost)}. Continue?", ct);
     }
 
     private static string Elsewhere(string name, string verb, List<VolumeNode> nodes) =>

@@ -16,5 +16,8 @@ internal static class Confirmation
         if (!IsYes(answer)) throw new CliException($"nothing was {verb}");
     }
 
+    /// <summary>Whether somebody sees a question and can reply. A command that scripts run without a prompt asks only then.</summary>
+    public static bool CanAsk(CliContext context) => context is { IsInputTerminal: true, IsTerminal: true };
+
     public static bool IsYes(string answer) => answer.Trim().ToLowerInvariant() is "y" or "yes";
 }

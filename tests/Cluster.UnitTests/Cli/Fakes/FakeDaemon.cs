@@ -70,6 +70,9 @@ internal sealed class FakeDaemon : IAsyncDisposable
     /// <summary>Nothing is sent to standard input.</summary>
     public bool IsInputTerminal { get; set; }
 
+    /// <summary>Standard error is a terminal.</summary>
+    public bool IsTerminal { get; set; }
+
     /// <summary>Cancelled as Ctrl-C does it.</summary>
     public CancellationToken Interrupt { get; set; }
 
@@ -86,7 +89,7 @@ internal sealed class FakeDaemon : IAsyncDisposable
     }
 
     public Task<CliResult> RunAsync(params string[] arguments) =>
-        CliResult.OfAsync(FromShell, Secret, ["--socket", Socket, .. arguments], Input, IsInputTerminal, Interrupt, Time);
+        CliResult.OfAsync(FromShell, Secret, ["--socket", Socket, .. arguments], Input, IsInputTerminal, Interrupt, Time, IsTerminal);
 
     /// <summary>Runs and expects success; the lines of stdout.</summary>
     public async Task<string> OkAsync(params string[] arguments)
@@ -122,7 +125,7 @@ internal sealed record CliResult(int ExitCode, string Output, string Error)
 
     public static async Task<CliResult> OfAsync(
         Func<string, string?> environment, string? secret, string[] arguments, string input = "", bool isInputTerminal = false,
-        CancellationToken interrupt = default, TimeProvider? time = null)
+        CancellationToken interrupt = default, TimeProvider? time = null, bool isTerminal = false)
     {
         StringWriter output = new(), error = new();
         StringReader typed = new(secret ?? "");
@@ -132,6 +135,7 @@ internal sealed record CliResult(int ExitCode, string Output, string Error)
             RawError = error,
             Environment = environment,
             ReadSecret = _ => typed.ReadLine(),
+            IsTerminal = isTerminal,
             IsInputTerminal = isInputTerminal,
             IsOutputTerminal = isInputTerminal,
             Time = time ?? TimeProvider.System,

@@ -9,6 +9,8 @@ namespace Cluster.Cli.Backups;
 /// </summary>
 internal sealed class BackupCreateCommand : CliCommand
 {
+    private const string WithoutData = "note: this file contains no volumes and no images: 'cluster backup schedule' also backs up those";
+
     private readonly BackupEncryptionFlags _encryption;
     private readonly Argument<string> _file;
 
@@ -16,8 +18,8 @@ internal sealed class BackupCreateCommand : CliCommand
         : base(
             context,
             "create",
-            "Save the whole cluster state, with all keys and secrets, to a file (run it on a manager). The file is encrypted in the age format, by "
-            + "default with a passphrase that you enter")
+            "Save the cluster state, with all keys and secrets but without volumes, to a file (run it on a manager). The file is encrypted "
+            + "in the age format, by default with a passphrase that you enter")
     {
         _encryption = new BackupEncryptionFlags(this);
         Add(UnsupportedFlag.Create("--schedule", "'cluster backup schedule --to REPOSITORY --schedule CRON' backs up the cluster regularly"));
@@ -41,6 +43,10 @@ internal sealed class BackupCreateCommand : CliCommand
 
         await WholeFile.WriteAsync(path, replaces: false, WholeFile.Private, WriteAsync);
         await Output.WriteLineAsync(path);
+        await Output.FlushAsync(ct);
+
+        // cron mails whatever a command prints.
+        if (Context.IsTerminal) await Context.Error.WriteLineAsync(WithoutData);
 
         Task WriteAsync(Stream file) => BackupDownload.WriteAsync(daemon, recipients, path, file, ct);
     }

@@ -68,6 +68,15 @@ public sealed class BackupCommandTests : IAsyncLifetime
         Assert.Contains(problem, await _daemon.FailAsync(["backup", .. arguments]), StringComparison.Ordinal);
 
     [Fact]
+    public async Task Says_on_a_terminal_that_the_file_has_no_volumes()
+    {
+        _daemon.IsTerminal = true;
+        CliResult result = await _daemon.RunAsync("backup", "create", "--plain", BackupPath);
+        Assert.Equal((0, BackupPath + "\n"), (result.ExitCode, result.Output));
+        Assert.Contains("contains no volumes and no images: 'cluster backup schedule'", result.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Encrypts_with_a_passphrase_that_is_typed_twice()
     {
         _daemon.IsInputTerminal = true;

@@ -61,6 +61,11 @@ public static class OneOffCommands
         }
 
         ServiceSpec job = accepted.Value;
+        if (FindSecondWriter(transaction, service, job) is { } conflict)
+        {
+            return conflict;
+        }
+
         Labels labels = ServiceLabelReferences.Of(transaction, service.Spec.Labels, job.Container, withSecrets: true);
         OneOffOrigin origin = new(service.Id, service.Spec.Name, slot, labels);
         job = job with { Container = job.Container with { OneOff = origin } };
@@ -82,6 +87,29 @@ public static class OneOffCommands
         return request is { Entrypoint.IsEmpty: true, Args.IsEmpty: true }
             ? ClusterError.Invalid("an empty entrypoint needs a command")
             : null;
+    }
+
+    /// <summary>A client such as <c>pg_dump</c> may share the files, but a second database server corrupts them.</summary>
+    private static ClusterError? FindSecondWriter(StoreView view, ServiceRecord service, ServiceSpec job)
+    {
+        ContainerSpec own = service.Spec.Container;
+        bool runsOwnCommand = job.Container.Command == own.Command && job.Container.Args == own.Args;
+        Mount? exclusive = job.Container.Mounts.FirstOrDefault(static mount => mount.Data == DataUse.Exclusive);
+        if (!runsOwnCommand || exclusive is null)
+        {
+            return null;
+        }
+
+        // A task that waits for a restart may start at any time.
+        if (!view.TasksOfService(service.Id).Any(static task => task.IsLive()))
+        {
+            return null;
+        }
+
+        return ClusterError.FailedPrecondition(
+            $"the data of service {service.Spec.Name} at {exclusive.Target} is exclusive, and the service's own command "
+                + "would write to it beside the running task: give another command, or stop the service first"
+        );
     }
 
     /// <summary>Returns the slot whose volumes the task gets. Scaling down may have removed the first one.</summary>

@@ -42,6 +42,24 @@ public sealed class OneOffJobTests
     }
 
     [Fact]
+    public void Starts_no_second_server_on_exclusive_data()
+    {
+        HoldVolume(AddNode("a"), "data");
+        ServiceId db = AddDatabase("data", 1, DataUse.Exclusive);
+
+        ClusterError error = _scene.Refuses(t => OneOffCommands.Create(t, new("db"), _scene.Ids));
+
+        Assert.Contains("the data of service db at /data is exclusive", error.Message, StringComparison.Ordinal);
+        Assert.Single(Run(new("db") { Args = ["pg_dump"] }).Spec.Container.Mounts);
+        Assert.Empty(Run(new("db") { OmitsVolumes = true }).Spec.Container.Mounts);
+
+        _scene.Scale(db, 0);
+        _scene.AgentsObey();
+
+        Assert.Single(Run(new("db")).Spec.Container.Mounts);
+    }
+
+    [Fact]
     public void Runs_no_new_code_before_its_migration()
     {
         AddNode("a");
@@ -246,13 +264,14 @@ public sealed class OneOffJobTests
         _scene.Settle();
     }
 
-    private ServiceId AddDatabase(string volume, int replicas)
+    private ServiceId AddDatabase(string volume, int replicas, DataUse use = DataUse.Unspecified)
     {
         Mount data = new()
         {
             Type = MountType.Volume,
             Source = volume,
             Target = "/data",
+            Data = use,
         };
         ServiceId id = _scene.AddService("db", replicas, spec =>
             spec with

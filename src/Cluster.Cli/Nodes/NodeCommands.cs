@@ -147,7 +147,8 @@ internal sealed class NodeRemoveCommand : CliCommand
             await Output.WriteLineAsync(name);
             await Output.FlushAsync(ct);
             await WaitingServices.TellAsync(
-                Context, kept, $"stays on the disk of {node.Spec.Name}: its tasks wait until the machine rejoins as {node.Spec.Name}");
+                Context, kept, $"stays on the disk of {node.Spec.Name}: its tasks wait until the machine rejoins as {node.Spec.Name}",
+                isRemoved: true);
             if (WaitingServices.DescribeUnused(kept) is { } unused)
                 await Context.Error.WriteLineAsync($"data that no service mounts ({unused}) stays on the disk of {node.Spec.Name}");
             if (labels is not null) await Context.Error.WriteLineAsync(labels);

@@ -115,7 +115,9 @@ internal sealed class NodeUpdateCommand : CliCommand
         if (!waits) return;
         await Output.FlushAsync(ct);
         string goesOn = $"draining the node: 'cluster node ps {name}' shows what is left";
-        await WaitTimeout.WaitAsync(Context, flags.GetValue(_timeout), goesOn, ending => new NodeDrain(Context, daemon).WaitAsync(name, ending), ct);
+        NodeDrain drain = new(Context, daemon);
+        await WaitTimeout.WaitAsync(Context, flags.GetValue(_timeout), goesOn, ending => drain.WaitAsync(name, ending), ct);
+        await drain.WarnOfMissingTasksAsync(name, ct);
     }
 
     private void Change(NodeSpec spec, ParseResult flags)

@@ -3,6 +3,7 @@ using Cluster.Client.Volumes;
 using Cluster.Model.Ids;
 using Cluster.Model.Naming;
 using Cluster.Model.Objects;
+using Cluster.Model.States;
 using TaskState = Cluster.Model.States.TaskState;
 
 namespace Cluster.Client.Nodes;
@@ -39,6 +40,22 @@ internal sealed class NodeDrain(CliContext context, DaemonConnection daemon)
         }
 
         await context.Error.WriteLineAsync(context.Fit($"{node.Spec.Name} is drained"));
+    }
+
+    /// <summary>Names the services that have left a drained node and lack tasks: an empty node does not mean that they run elsewhere.</summary>
+    public async Task WarnOfMissingTasksAsync(string name, CancellationToken ct)
+    {
+        Node node = (await daemon.CallAsync(() => daemon.Control.GetNodeAsync(new GetNodeRequest { Node = name }, daemon.Soon(ct)))).Node;
+        HashSet<ServiceId> moved = [.. (await daemon.ListTasksAsync("", node.Id, ct)).Select(static task => task.ServiceId)];
+        foreach ((Service found, ServiceCounts counts) in await daemon.ListServicesAsync(ct))
+        {
+            ServiceRecord service = found.ToModel();
+            if (!moved.Contains(service.Id) || service.Removing || service.Spec.Mode.IsJob()) continue;
+            if (counts.Running >= counts.Desired) continue;
+            await context.Error.WriteLineAsync(
+                $"warning: service {service.Spec.Name} runs {counts.Running} of {counts.Desired} tasks so far: "
+                    + $"'cluster explain {service.Spec.Name}' shows why");
+        }
     }
 
     private async Task<string> DescribeAsync(TaskRecord[] left, CancellationToken ct)

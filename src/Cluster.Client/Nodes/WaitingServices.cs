@@ -42,11 +42,13 @@ internal static class WaitingServices
     /// <param name="context">Provides the output.</param>
     /// <param name="claims">A node's claims.</param>
     /// <param name="what">The rest of a sentence that begins with a service's data.</param>
-    public static async Task TellAsync(CliContext context, IReadOnlyList<VolumeClaim> claims, string what)
+    /// <param name="isRemoved">Whether the node is gone, so that its data may be lost.</param>
+    public static async Task TellAsync(CliContext context, IReadOnlyList<VolumeClaim> claims, string what, bool isRemoved = false)
     {
         string[] waiting = [.. Describe(claims)];
         if (waiting.Length == 0) return;
         foreach (string data in waiting) await context.Error.WriteLineAsync($"{data} {what}");
+        if (isRemoved) await context.Error.WriteLineAsync("'cluster volume backup restore VOLUME' restores a backup on another node");
         await context.Error.WriteLineAsync("'cluster service update --release-volumes SERVICE' starts them elsewhere without that data");
     }
 

@@ -288,8 +288,13 @@ internal sealed class VolumeAffinity
                 (node.Spec.Availability == NodeAvailability.Drain ? "is drained" : "is paused",
                     $"'cluster node update --availability active {name}' resumes it there"),
         };
+        bool mayBeLost = node is not { Status: { State: NodeState.Ready, HasLeft: false } };
+        if (mayBeLost) wayBack += $", {SuggestRestore(there.FirstOrDefault("VOLUME"))}";
         return $"no suitable node ({name} {state}, and has its data in {volumes}); {wayBack}, {release}";
     }
+
+    private static string SuggestRestore(string volume) =>
+        $"'cluster volume backup restore {(HostPaths.IsPath(volume) ? "--node NODE " : "")}{volume}' restores a backup on another node";
 
     /// <summary>
     /// Among the eligible nodes, takes those on which some service has claimed the volumes, or else all that have the

@@ -257,6 +257,18 @@ public sealed class NodeCommandTests : IAsyncLifetime
             result.Error);
     }
 
+    [Theory]
+    [InlineData(1, "warning: service web runs 1 of 2 tasks so far: 'cluster explain web' shows why\n")]
+    [InlineData(2, "")]
+    public async Task Says_after_a_drain_which_services_lack_tasks(int running, string warning)
+    {
+        _daemon.Control.Services.Add(Records.Web());
+        _daemon.Control.Counts.Add(new ServiceCounts { Desired = 2, Running = running });
+        _daemon.Control.Tasks.Add(Records.Task(1, 1, TaskState.Shutdown, TaskState.Shutdown));
+        CliResult result = await _daemon.RunAsync("node", "update", "--availability", "drain", "--wait", "w1");
+        Assert.Equal((0, $"w1 is drained\n{warning}"), (result.ExitCode, result.Error));
+    }
+
     [Fact]
     public async Task Says_which_services_wait_for_a_node_that_is_removed()
     {
@@ -265,6 +277,7 @@ public sealed class NodeCommandTests : IAsyncLifetime
         Assert.Equal((0, "w1\n"), (result.ExitCode, result.Output));
         Assert.Equal(
             "data of service db (volume data) stays on the disk of w1: its tasks wait until the machine rejoins as w1\n"
+                + "'cluster volume backup restore VOLUME' restores a backup on another node\n"
                 + "'cluster service update --release-volumes SERVICE' starts them elsewhere without that data\n"
                 + "the labels of w1 are removed with it; if the machine joins again, add them with:\n"
                 + "  cluster node update --label-add disk=ssd w1\n",

@@ -38,6 +38,7 @@ public sealed class VolumeClaimTests
         Assert.Equal(
             $"no suitable node (a is {(isDrained ? "drained" : "down")}, and has its data in volume data); "
                 + (isDrained ? "'cluster node update --availability active a' resumes it there, " : "it resumes there when a is back, ")
+                + (isDrained ? "" : "'cluster volume backup restore data' restores a backup on another node, ")
                 + "'cluster service update --release-volumes db' starts it elsewhere without that data",
             waiting.Status.Error);
 

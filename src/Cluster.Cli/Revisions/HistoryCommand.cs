@@ -140,7 +140,7 @@ internal sealed partial class HistoryCommand : CliCommand
 internal static class RevisionOption
 {
     /// <summary>0 means the default.</summary>
-    public static Option<int> Create(string standard = "the previous revision")
+    public static Option<int> Create(string standard)
     {
         Option<int> option = new("--to") { Description = $"Revision from 'history' (default: {standard})", HelpName = "REVISION" };
         option.Validators.Add(static result =>

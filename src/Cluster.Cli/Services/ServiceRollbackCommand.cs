@@ -5,18 +5,18 @@ using Cluster.Client.Services;
 namespace Cluster.Cli.Services;
 
 /// <summary>
-/// <c>service rollback</c>: restores the spec from before the last change. Running it again undoes the rollback.
+/// <c>service rollback</c>: restores the last spec that has not failed. Running it again undoes the rollback.
 /// </summary>
 internal sealed class ServiceRollbackCommand : CliCommand
 {
-    private readonly Option<int> _to = RevisionOption.Create();
+    private readonly Option<int> _to = RevisionOption.Create("the latest earlier one that has not failed");
     private readonly Option<bool> _detach;
     private readonly Option<TimeSpan?> _timeout = TimeoutFlag.Create();
     private readonly Option<bool> _quiet;
     private readonly Argument<string> _service;
 
     public ServiceRollbackCommand(CliContext context)
-        : base(context, "rollback", "Roll a service back to its previous revision")
+        : base(context, "rollback", "Roll a service back to the last revision that has not failed")
     {
         Add(_to);
         _detach = Switch("--detach", "Do not wait until the tasks are replaced", "-d");

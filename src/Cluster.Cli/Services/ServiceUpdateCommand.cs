@@ -37,7 +37,7 @@ internal sealed class ServiceUpdateCommand : CliCommand
             "--release-volumes",
             "Allow tasks that are waiting for their volume's node to start on another node, "
                 + "with that node's volume of the same name or an empty one. The data stays on its node");
-        _rollback = Switch("--rollback", "Roll back to the previous revision, like 'cluster service rollback'");
+        _rollback = Switch("--rollback", "Roll back to the last revision that has not failed, like 'cluster service rollback'");
         _pause = Switch("--pause", "Pause the running update; a canary keeps its share of requests");
         _resume = Switch("--resume", "Resume a paused update, or skip the pause of a canary or blue-green update", "--continue");
         _abort = Switch("--abort", "Abort the update in progress and roll it back");

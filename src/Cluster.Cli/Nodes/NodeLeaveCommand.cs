@@ -13,7 +13,7 @@ internal sealed class NodeLeaveCommand : CliCommand
     {
         _force = Switch(
             "--force", "Leave immediately, even as the last manager, in which case the cluster state is lost; volumes and images stay", "-f");
-        _yes = Switch("--yes", "With --force on a manager: do not ask for confirmation", "-y");
+        _yes = Switch("--yes", "With --force on a manager: do not prompt for confirmation", "-y");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)

@@ -22,7 +22,7 @@ internal sealed class StackRemoveCommand : CliCommand
         : base(context, "rm", "Remove stacks: their services, networks, secrets and configs; volumes stay, except a clone's", "remove", "down")
     {
         _detach = Switch("--detach", "Do not wait until everything is removed", "-d");
-        _yes = Switch("--yes", "Do not ask for confirmation", "-y");
+        _yes = Switch("--yes", "Do not prompt for confirmation", "-y");
         Add(_timeout);
         _stacks = OneOrMore("STACK", "Stack name, id or id prefix");
     }

@@ -20,8 +20,8 @@ internal sealed class VolumeRemoveCommand : VolumeCommand
             "Remove volumes with their data, copies and snapshots; use --node for volumes on another node", "remove")
     {
         _volumes = OneOrMore("VOLUME", "Volume name");
-        _force = Switch("--force", "Do not ask, nor fail if a volume does not exist; forget a CSI volume whose removal is stuck", "-f");
-        _yes = Switch("--yes", "Do not ask for confirmation", "-y");
+        _force = Switch("--force", "Do not prompt, nor fail if a volume does not exist; forget a CSI volume whose removal is stuck", "-f");
+        _yes = Switch("--yes", "Do not prompt for confirmation", "-y");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct) =>

@@ -1,4 +1,4 @@
-// The list of nodes, and the page of one node.
+// The list of nodes with the single points of failure, and the page of one node.
 
 import {button} from './actions.js';
 import {changeList} from './changes.js';
@@ -7,10 +7,9 @@ import {h} from './dom.js';
 import {isOver, loadOf, nodeTones, severity, stateWord} from './judgement.js';
 import {t, tn} from './language.js';
 import {imageTable, volumeTables} from './lists.js';
-import {failurePoints} from './node-failures.js';
 import {labelButton} from './node-labels.js';
 import {managers} from './overview.js';
-import {bar, card, facts, filter, gone, lazy, meter, nodeLink, table, tabs, title} from './parts.js';
+import {bar, card, facts, filter, gone, lazy, loaded, meter, nodeLink, serviceLink, table, tabs, title} from './parts.js';
 import {pathMatrix} from './paths.js';
 import {bytesOf, nodeSilence, nodeTags, obstacleText, sharesOf, usageOf} from './picture.js';
 import {endedTasks, taskTable} from './tasks.js';
@@ -26,6 +25,48 @@ const share = (name, field) => ({
   name, sort: node => -(sharesOf(node)[field] || 0),
   cell: node => cluster.viewer.stacks ? hidden() : node.state === 'ready' && meter(null, sharesOf(node)[field]),
 });
+
+function lossOf({Effect, LostSeconds}) {
+  if (Effect === 'fenced') return t('Fenced until quorum returns.');
+  return LostSeconds === null
+    ? t('If the node does not return, all data is lost.')
+    : t('If the node does not return, {time} of writes are lost.', {time: duration(1000 * LostSeconds)});
+}
+
+const failureRows = ({Nodes: [node], Quorum, Services, Volumes}) => [
+  !Quorum.Holds && {
+    effect: t('quorum is lost'), subject: t('Managers'),
+    reasons: [t('Managers remaining: {Remaining}, needed: {Needed}', Quorum)],
+  },
+  ...Services.map(({ID, Name, Effect, Reasons}) => ({
+    effect: Effect === 'unreachable' ? t('service is unreachable') : t('service stops'),
+    subject: serviceLink({id: ID, name: Name}), reasons: Reasons,
+  })),
+  ...Volumes.map(volume =>
+    ({effect: t('volume is unavailable'), subject: volume.Name, reasons: [lossOf(volume), ...volume.Reasons]})),
+].filter(Boolean).map((row, index) => ({...row, node, id: `${node} ${index}`}));
+
+const failureTable = ({points, unchecked}) => [
+  unchecked > 0 && h('p', {class: 'banner waiting', key: 'unchecked'}, tn(unchecked,
+    '{n} node was not checked. Use “cluster explain --without NODE”.',
+    '{n} nodes were not checked. Use “cluster explain --without NODE”.')),
+  table('failure-points', points.flatMap(failureRows), [
+    {
+      name: t('Node'), kind: 'name', sort: row => row.node,
+      cell: row => nodeLink(cluster.all('node').find(node => node.name === row.node)?.id),
+    },
+    {name: t('If it fails'), cell: row => state('waiting', row.effect)},
+    {name: t('Name'), cell: row => row.subject},
+    {name: t('Details'), kind: 'wide', cell: row => lines(row.reasons)},
+  ], {empty: unchecked === 0 && nothing(t('No single node failure causes an outage.'))}),
+];
+
+/** The leader computes them only while a page asks, and at most once a minute. */
+function failurePoints() {
+  const held = detail('failure-points', '', {every: 60000});
+  const checked = held.value && quiet(t('checked {when}', {when: when(held.value.checkedAt)}));
+  return card([t('Single points of failure'), checked], loaded(held, failureTable));
+}
 
 class NodesView extends View {
   render() {

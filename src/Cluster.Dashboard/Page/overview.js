@@ -2,17 +2,18 @@
 
 import {button, rollBackButton, updateButtons} from './actions.js';
 import {latestChanges} from './changes.js';
-import {cluster, reloadSoon, View} from './cluster.js';
+import {cluster, detail, reloadSoon, View} from './cluster.js';
 import {h} from './dom.js';
 import {healthOf} from './judgement.js';
 import {t, tn} from './language.js';
-import {bar, card, icon, lazy, link, nodeLink, serviceLink, stackLink, title} from './parts.js';
+import {bar, card, icon, lazy, link, loaded, nodeLink, serviceLink, some, stackLink, table, title} from './parts.js';
 import {bytesOf, nodeSilence, picture, usageOf} from './picture.js';
 import {consequencesOf, expectedProblems, openProblems, problemOf, problemTone, problemWord} from './problems.js';
-import {code, compareNames, mark, nothing, number, percent, quiet, reason, state, when} from './text.js';
+import {code, compareNames, lines, mark, nothing, number, percent, quiet, reason, state, when} from './text.js';
 
 const mostProblems = 12;
 const mostConsequences = 5;
+const mostFixes = 4;
 const recentUpdate = 3600_000;
 
 /** The buttons that help a service, by the cause of its trouble. */
@@ -159,6 +160,22 @@ export function managers() {
     h('p', {class: members.some(member => member.isLeader) ? 'quiet' : 'reason'}, quorumText(members, spare)));
 }
 
+function fixesOf({Items, ComposeKey}) {
+  const fixes = [...new Set(Items.map(item => item.Fix))];
+  return lines([
+    ...fixes.slice(0, mostFixes).map(code),
+    fixes.length > mostFixes && quiet(t('and {n} more', {n: number(fixes.length - mostFixes)})),
+    ComposeKey && quiet(`${t('Compose file')}: ${ComposeKey}`),
+  ].filter(Boolean));
+}
+
+/** The list of “cluster doctor --production”. */
+const unprotected = ({groups}) => table('unprotected', groups, [
+  {name: t('Name'), cell: group => some(group.Items, item => item.Subject)},
+  {name: t('Details'), kind: 'wide', cell: group => lines([h('strong', null, group.Kind), group.Risk])},
+  {name: t('Command'), kind: 'wide', cell: fixesOf},
+], {key: group => group.Kind, empty: nothing(t('None.'))});
+
 export const deployLink = () =>
   cluster.viewer.mayChange && link('#/deploy', [icon('add'), t('Deploy a stack')], 'primary');
 
@@ -180,7 +197,7 @@ class OverviewView extends View {
           managers()),
         card([t('Recent activity'), h('a', {href: '#/changes'}, t('All changes'))], latestChanges(7))),
       card(t('Resource usage'), lazy('usage-charts', {scope: 'cluster'})),
-      lazy('unprotected-list', {key: 'unprotected'}));
+      card(t('Unprotected'), loaded(detail('unprotected', '', {every: 30000}), unprotected)));
   }
 }
 

@@ -55,7 +55,7 @@ export function card(heading, ...content) {
 
 const modules = {
   'usage-charts': './metrics.js', 'task-timeline': './timeline.js', 'request-way': './request-path.js',
-  'task-shell': './shell.js', 'unprotected-list': './protection.js',
+  'task-shell': './shell.js',
 };
 const loading = new Map();
 

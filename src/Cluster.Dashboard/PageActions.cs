@@ -42,8 +42,10 @@ internal static class PageActions
         "sync-git" => GitActions.Steer(GitAction.Sync),
         "pause-git" => GitActions.Steer(GitAction.Pause),
         "resume-git" => GitActions.Steer(GitAction.Resume),
-        "remove-stack" => static (daemon, given, ct) => Silently(RemoveStackAsync(daemon, Get(given, "stack"), ct)),
-        "remove" => static (daemon, given, ct) => Silently(RemoveAsync(daemon, Get(given, "service"), ct)),
+        "remove-stack" => static (daemon, given, ct) => WithOpeningsAsync(
+            async warnings => warnings.AddRange((await RemoveStackAsync(daemon, Get(given, "stack"), ct)).Warnings)),
+        "remove" => static (daemon, given, ct) => WithOpeningsAsync(
+            async warnings => warnings.AddRange((await RemoveAsync(daemon, Get(given, "service"), ct)).Warnings)),
         "availability" => static (daemon, given, ct) => Silently(ChangeAsync(daemon, Get(given, "node"), Availability(Get(given, "to")), ct)),
         "node-labels" => Nodes.NodeLabelForm.SaveAsync,
         "create-secret" => Secrets.SecretActions.CreateAsync,
@@ -85,10 +87,10 @@ internal static class PageActions
             await ServiceChange.SteerAsync(daemon, service, UpdateAction.Continue, ct);
     }
 
-    private static Task RemoveAsync(ClusterConnection daemon, string service, CancellationToken ct) => daemon.ChangeAsync(
+    private static Task<RemoveServiceResponse> RemoveAsync(ClusterConnection daemon, string service, CancellationToken ct) => daemon.ChangeAsync(
         id => daemon.Control.RemoveServiceAsync(new RemoveServiceRequest { RequestId = id, ServiceId = service }, daemon.Soon(ct)), ct);
 
-    private static Task RemoveStackAsync(ClusterConnection daemon, string stack, CancellationToken ct) =>
+    private static Task<RemoveStackResponse> RemoveStackAsync(ClusterConnection daemon, string stack, CancellationToken ct) =>
         daemon.ChangeAsync(
             id => daemon.Control.RemoveStackAsync(new() { RequestId = id, StackId = stack }, daemon.Soon(ct)), ct);
 

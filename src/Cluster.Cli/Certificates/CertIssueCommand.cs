@@ -33,7 +33,8 @@ internal sealed class CertIssueCommand : CliCommand
             + "is revoked ('cluster cert revoke'), or the root CA is rotated")
     {
         _role = Text("--role",
-            "reader (read-only), operator (changes workloads; the default) or administrator (grants access, sees keys, takes backups)");
+            "reader (read-only), operator (changes workloads; the default) or administrator (grants access, sees keys, takes backups). "
+                + "Required in a production cluster, except with --team or --stack");
         _expiry = Text("--expiry", "Validity period, such as 30d, at most that of your own certificate (default: same as node certificates)");
         _teams = Texts("--team", "Limit the identity to the rights of this team (see 'cluster auth team')");
         _stacks = Texts("--stack", "Limit the identity to the stacks that match this pattern, such as 'staging*' (default: the whole cluster)");
@@ -65,6 +66,7 @@ internal sealed class CertIssueCommand : CliCommand
             throw new CliException(request.Teams.Count > 0
                 ? "--grant needs --stack: 'cluster auth team update --grant-add' changes the grants of a team"
                 : "--grant needs --stack: an identity without --stack may use the whole cluster");
+        if (flags.GetValue(_role) is null && request is { Teams.Count: 0, Stacks.Count: 0 }) await CheckDefaultRoleAsync(daemon, ct);
         IssueUserCertificateResponse issued = await daemon.CallAsync(() => daemon.Control.IssueUserCertificateAsync(request, daemon.Soon(ct)));
         byte[][] roots = issued.NextRootCertificateDer.IsEmpty
             ? [issued.RootCertificateDer.ToByteArray()]
@@ -79,6 +81,16 @@ internal sealed class CertIssueCommand : CliCommand
         if (flags.GetValue(_browser)) await WriteForBrowserAsync(identity, path);
         else await identity.WriteAsync(path);
         await Output.WriteLineAsync(path);
+    }
+
+    /// <summary>An operator without a scope can mount any directory of any node, so a production cluster makes none by default.</summary>
+    private static async Task CheckDefaultRoleAsync(DaemonConnection daemon, CancellationToken ct)
+    {
+        GetClusterResponse response = await daemon.CallAsync(() => daemon.Control.GetClusterAsync(new GetClusterRequest(), daemon.Soon(ct)));
+        if (response.Cluster.Spec.Production)
+            throw new CliException(
+                "--role is required in a production cluster, because an operator without a scope can become root on every node: "
+                    + "give --role reader, operator or administrator, or limit the identity with --team or --stack");
     }
 
     private async Task WriteForBrowserAsync(IdentityBundle identity, string path)

@@ -17,17 +17,15 @@ internal sealed class RouteFlags : SpecFlags
                 + $"Options: {string.Join(", ", RouteSyntax.Options)}",
             "route", "its host and path");
 
-    public override ServiceSpec Apply(ServiceSpec spec, ParseResult flags) => spec with
-    {
-        Routes = _routes.Apply(
-            spec.Routes, _routes.Removed(flags).Select(static text => RouteSyntax.AddressOf(Parse(text))),
-            _routes.Added(flags).Select(Parse), KeyOf,
-            static (route, address) => RouteSyntax.AddressOf(route) == address),
-    };
+    public override ServiceSpec Apply(ServiceSpec spec, ParseResult flags) => spec with { Routes = Change(spec, flags).Routes };
 
-    /// <summary>Routes of one address that take different requests do not replace each other.</summary>
-    private static string KeyOf(RouteSpec route) => RouteSyntax.AddressOf(route)
-        + (route.Match == PathMatch.Exact ? ",exact" : "") + (route.Tls == RouteTls.Off ? ",tls=off" : "");
+    public override IEnumerable<string> NotesOn(ServiceSpec spec, ParseResult flags) => Change(spec, flags).Notes;
+
+    private RouteAdditions Change(ServiceSpec spec, ParseResult flags)
+    {
+        IEnumerable<string> removed = _routes.Removed(flags).Select(static text => RouteSyntax.AddressOf(Parse(text)));
+        return RouteAdditions.Of(_routes.Apply(spec.Routes, removed, [], RouteSyntax.AddressOf), [.. _routes.Added(flags).Select(Parse)]);
+    }
 
     private static RouteSpec Parse(string text) => RouteSyntax.Parse(text).OrFail();
 }

@@ -97,8 +97,9 @@ internal sealed class ServiceRemoveCommand : CliCommand
         async Task RemoveAsync(string name)
         {
             Service service = (await daemon.GetServiceAsync(name, ct)).Service;
-            await daemon.ChangeAsync(
+            RemoveServiceResponse response = await daemon.ChangeAsync(
                 id => daemon.Control.RemoveServiceAsync(new RemoveServiceRequest { RequestId = id, ServiceId = service.Id }, daemon.Soon(ct)), ct);
+            await daemon.WarnAsync(response.Warnings);
             await Output.WriteLineAsync(name);
             removed.Add(service);
         }

@@ -88,7 +88,16 @@ internal sealed class ServiceUpdateCommand : CliCommand
         IReadOnlyDictionary<string, PinnedImage> pins = images.Length == 0 || flags.GetValue(_noResolve)
             ? new Dictionary<string, PinnedImage>()
             : await ImagePins.GetAsync(daemon, Context.Error.WriteLine, images, preferKnown: false, ct);
-        return await ServiceChange.UpdateAsync(daemon, name, spec => Apply(spec, image, flags, pins), ct, flags.GetValue(_releaseVolumes));
+        string[] notes = [];
+        Service updated = await ServiceChange.UpdateAsync(daemon, name, Change, ct, flags.GetValue(_releaseVolumes));
+        await daemon.RemarkAsync([], notes);
+        return updated;
+
+        ServiceSpec Change(ServiceSpec spec)
+        {
+            notes = [.. _spec.NotesOn(spec, flags)];
+            return Apply(spec, image, flags, pins);
+        }
     }
 
     private ServiceSpec Apply(ServiceSpec spec, string? image, ParseResult flags, IReadOnlyDictionary<string, PinnedImage> pins)

@@ -38,8 +38,9 @@ internal sealed class StackRemoveCommand : CliCommand
         {
             Stack stack = await daemon.GetStackAsync(name, ct);
             if (!flags.GetValue(_yes)) await ConfirmAsync(daemon, stack, ct);
-            await daemon.ChangeAsync(
+            RemoveStackResponse response = await daemon.ChangeAsync(
                 id => daemon.Control.RemoveStackAsync(new RemoveStackRequest { RequestId = id, StackId = stack.Id }, daemon.Soon(ct)), ct);
+            await daemon.WarnAsync(response.Warnings);
             removed.Add(stack);
         }
 

@@ -42,7 +42,9 @@ public static class StackCommands
     /// <param name="revision">The revision to restore; 0 selects the latest earlier one that worked.</param>
     /// <param name="ids">Supplies ids for recreated objects.</param>
     /// <param name="withData">Whether the volumes have been given the data of that revision.</param>
-    public static Result<StackDeployment> Rollback(WorkingTransaction transaction, StackId id, int revision, IIdSource ids, bool withData = false)
+    /// <param name="isAutomatic">Whether no user has asked for it; see <see cref="Exposure.KeptRestrictions"/>.</param>
+    public static Result<StackDeployment> Rollback(
+        WorkingTransaction transaction, StackId id, int revision, IIdSource ids, bool withData = false, bool isAutomatic = false)
     {
         if (transaction.GetStack(id) is not { } stack) return Lookup.NotFound("stack", id.ToString());
         Revision? former = revision == 0 ? StackReleases.FindRollbackTarget(transaction, stack) : transaction.GetRevision(new(id.Value, revision));
@@ -54,6 +56,7 @@ public static class StackCommands
                     + "add --with-data, or deploy that version again, which runs its migrations");
         Result<StackSpec> spec = new RollbackSpec(transaction, stack, former).Build();
         if (spec.Error is { } error) return error;
+        if (isAutomatic) spec = spec.Value with { Services = [.. spec.Value.Services.Select(one => Exposure.KeptRestrictions.Of(transaction, one))] };
         return Apply(transaction, spec.Value, prune: true, ids, former.Release?.Commit ?? "", restored: number, withData);
     }
 

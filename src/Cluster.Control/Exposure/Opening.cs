@@ -2,7 +2,7 @@ namespace Cluster.Control.Exposure;
 
 /// <summary>
 /// A port or a route that a change opens to more clients. This is the only place that decides so, for updates,
-/// deployments, their plans and all rollbacks.
+/// deployments, their plans, removals and all rollbacks.
 /// </summary>
 /// <param name="Change">Names the port or route, its clients, and those that it had before.</param>
 /// <param name="IsNew">True if it is only added, and lifts no restriction.</param>
@@ -35,6 +35,11 @@ public sealed record Opening(string Service, string Change, bool IsNew)
     /// <summary>Returns the warnings about a change that the user has written, and so knows what it adds.</summary>
     public static IEnumerable<string> OfUpdate(IEnumerable<Opening> openings) =>
         OfRollback(openings.Where(static one => !one.IsNew));
+
+    /// <summary>Returns the warnings about removed services, whose guarded paths may fall to the route of another.</summary>
+    /// <param name="view">The state before the removal.</param>
+    public static IEnumerable<string> OfRemoval(StoreView view, IEnumerable<ServiceRecord> removed) =>
+        OfUpdate(Find(view, [.. removed.Where(static service => !service.Removing).Select(static service => service.Spec)], []));
 
     /// <summary>Returns the warnings about a rollback, which also reopens what has been removed since.</summary>
     public static IEnumerable<string> OfRollback(IEnumerable<Opening> openings) =>

@@ -24,7 +24,7 @@ internal static class PortOpenings
     }
 
     /// <summary>A port whose number the managers choose is known by its target.</summary>
-    private static (PortProtocol, int) NumberOf(PortSpec port) =>
+    public static (PortProtocol, int) NumberOf(PortSpec port) =>
         (port.Protocol, port.PublishedPort > 0 ? port.PublishedPort : -port.TargetPort);
 
     private static (PortProtocol, int) TargetOf(PortSpec port) => (port.Protocol, port.TargetPort);

@@ -365,7 +365,7 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
         {
             // A port that the service published before may be taken by now, or a secret that it used may have been
             // removed.
-            Result<ServiceSpec> spec = ServiceBinding.Bind(transaction, previous);
+            Result<ServiceSpec> spec = ServiceBinding.Bind(transaction, KeptRestrictions.Of(transaction, previous));
             Result<ServiceRecord> back = spec.Error is { } missing ? missing
                 : ServiceEndpoints.Allocate(
                     transaction,

@@ -226,10 +226,11 @@ internal sealed partial class ControlService
     {
         ServiceId id = new(ReadId(request.ServiceId, "service_id"));
         RequestId requestId = ReadRequestId(request.RequestId);
+        StoreSnapshot before = control.Committed.Current;
         (await control.SubmitAsync(
             ActorOf(context), requestId, ServiceCommands.RemoveRequest, tx => new ServiceOrders(tx, NotesOf(request.ClientNotes), ids).Remove(id),
             context.CancellationToken)).OrThrow();
-        return new RemoveServiceResponse();
+        return new RemoveServiceResponse { Warnings = { Opening.OfRemoval(before, before.GetService(id) is { } service ? [service] : []) } };
     });
 
     private V1.ServiceCounts Count(StoreSnapshot view, ServiceRecord service)

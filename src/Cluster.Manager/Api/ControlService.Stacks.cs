@@ -211,9 +211,11 @@ internal sealed partial class ControlService
     {
         StackId id = new(ReadId(request.StackId, "stack_id"));
         RequestId requestId = ReadRequestId(request.RequestId);
+        StoreSnapshot before = control.Committed.Current;
         (await control.SubmitAsync(
             ActorOf(context), requestId, StackCommands.RemoveRequest, tx => StackCommands.Remove(tx, id), context.CancellationToken)).OrThrow();
-        return new RemoveStackResponse();
+        IEnumerable<ServiceRecord> removed = before.GetStack(id) is { } stack ? StackMembers.ServicesOf(before, stack.Name) : [];
+        return new RemoveStackResponse { Warnings = { Opening.OfRemoval(before, removed) } };
     });
 
     private static StackSummary Summarise(StoreView view, StackRecord stack) =>

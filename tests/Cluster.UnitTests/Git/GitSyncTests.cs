@@ -128,6 +128,26 @@ public sealed class GitSyncTests
     }
 
     [Fact]
+    public void In_production_a_rollback_keeps_a_port_private()
+    {
+        PortSpec open = new(PortProtocol.Tcp, 80, 81, PublishMode.Ingress);
+        PortSpec narrowed = open with { IsLoopbackOnly = true };
+        _scene.Change(static tx => tx.Put(tx.Cluster! with { Spec = tx.Cluster!.Spec with { Production = true } }));
+        Follow(Source with { DeployTimeout = TimeSpan.FromSeconds(30) });
+        Release(First, Publishing("web:1", open));
+        Assert.True(Poll(Second));
+        Deploy(Publishing("web:2", narrowed));
+
+        _scene.Advance(TimeSpan.FromSeconds(30));
+        Monitor();
+
+        ServiceSpec web = _scene.State.FindServiceByName("app_web")!.Spec;
+        Assert.Equal(("web:1", narrowed), (web.Container.Image, Assert.Single(web.Ports)));
+
+        StackSpec Publishing(string image, PortSpec port) => Spec(image) with { Services = [Spec(image).Services[0] with { Ports = [port] }] };
+    }
+
+    [Fact]
     public void A_rollback_says_what_it_reopens()
     {
         StackSpec open = Spec("web:1");

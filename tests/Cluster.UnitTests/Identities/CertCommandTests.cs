@@ -56,6 +56,23 @@ public sealed class CertCommandTests : IAsyncLifetime
         await OkAsync("cert unblock alice");
         Assert.Contains("are not blocked", await FailAsync("cert unblock alice"), StringComparison.Ordinal);
         Assert.Contains("was revoked", await FailAsync("node ls", "alice"), StringComparison.Ordinal);
+
+        await OkAsync("stack ls", "ci");
+        await OkAsync(revoked.Error.Split("To revoke them too: cluster ")[1].Trim());
+        Assert.Contains("was revoked", await FailAsync("stack ls", "ci"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_production_cluster_makes_no_operator_of_the_whole_cluster_by_default()
+    {
+        await OkAsync("node update --production --encrypt-traffic=false --yes");
+
+        Assert.Contains("--role is required", await FailAsync($"cert issue ann -o {FileOf("ann")}"), StringComparison.Ordinal);
+        Assert.Equal("", await OkAsync("cert ls --quiet"));
+
+        await IssueAsync("ann", "--role operator");
+        await IssueAsync("ci", "--stack shop");
+        Assert.Equal("operator\n", await OkAsync("cert whoami --format {{.Role}}", "ci"));
     }
 
     [Theory]

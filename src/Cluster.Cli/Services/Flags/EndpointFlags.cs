@@ -42,10 +42,22 @@ internal sealed class EndpointFlags : SpecFlags
         };
     }
 
+    public override IEnumerable<string> NotesOn(ServiceSpec spec, ParseResult flags) =>
+        AddedPorts(flags, spec).Except(WrittenPorts(flags)).Where(static port => port.Restriction is not null).Select(static port =>
+            $"port {port.TargetPort} stays published {port.Restriction}; to replace all its options, also remove it with --publish-rm");
+
+    private IEnumerable<PortSpec> WrittenPorts(ParseResult flags) => _ports.Added(flags).SelectMany(text => PortSyntax.Parse(text).OrFail());
+
+    private PortSpec[] AddedPorts(ParseResult flags, ServiceSpec spec)
+    {
+        ILookup<string, PortSpec> staying = _ports.Apply(flags, spec.Ports, [], KeyOf, IsCalled).ToLookup(KeyOf);
+        return [.. WrittenPorts(flags).SelectMany(port => PortAdditions.KeepRestrictions(port, [.. staying[KeyOf(port)]]))];
+    }
+
     /// <summary>An added port replaces the one with its number, unless both have an address, and these differ.</summary>
     private ValueList<PortSpec> Ports(ParseResult flags, ServiceSpec spec)
     {
-        PortSpec[] added = [.. _ports.Added(flags).SelectMany(text => PortSyntax.Parse(text).OrFail())];
+        PortSpec[] added = AddedPorts(flags, spec);
         HashSet<string> onAllAddresses = [.. spec.Ports.Concat(added).Where(static port => port.AddressText is null).Select(KeyOf)];
         return _ports.Apply(
             flags, spec.Ports, added, port => onAllAddresses.Contains(KeyOf(port)) ? KeyOf(port) : $"{KeyOf(port)} {port.AddressText}", IsCalled);

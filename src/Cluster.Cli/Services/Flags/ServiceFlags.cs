@@ -27,6 +27,9 @@ internal sealed class ServiceFlags(bool isUpdate, Func<string, string?> environm
 
     public ServiceSpec Apply(ServiceSpec spec, ParseResult flags) => _parts.Aggregate(spec, (present, part) => part.Apply(present, flags));
 
+    /// <inheritdoc cref="SpecFlags.NotesOn"/>
+    public IEnumerable<string> NotesOn(ServiceSpec spec, ParseResult flags) => _parts.SelectMany(part => part.NotesOn(spec, flags));
+
     /// <summary>Images of mounts that the flags add.</summary>
     public IEnumerable<string> MountedImages(ParseResult flags) => _parts.OfType<SecretFlags>().SelectMany(part => part.MountedImages(flags));
 
@@ -62,6 +65,9 @@ internal abstract class SpecFlags(bool isUpdate)
 
     /// <summary>Returns the spec with this part's flags applied.</summary>
     public abstract ServiceSpec Apply(ServiceSpec spec, ParseResult flags);
+
+    /// <summary>Names what an update keeps of the spec, although the flags seem to replace it.</summary>
+    public virtual IEnumerable<string> NotesOn(ServiceSpec spec, ParseResult flags) => [];
 
     /// <summary>Whether the flag is on the command line.</summary>
     public static bool IsGiven(ParseResult flags, Option option) => flags.GetResult(option) is { Implicit: false };

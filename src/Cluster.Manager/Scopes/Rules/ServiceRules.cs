@@ -69,6 +69,7 @@ internal static class ServiceRules
             new ScopeRule<RemoveServiceRequest, RemoveServiceResponse>("Control/RemoveService")
             {
                 Check = static (view, request) => view.RequireService(request.ServiceId),
+                Reduce = static (view, response) => view.Redact(response.Warnings),
             },
             new ScopeRule<CreateOneOffTaskRequest, CreateOneOffTaskResponse>("Control/CreateOneOffTask")
             {

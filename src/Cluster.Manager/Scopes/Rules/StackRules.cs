@@ -69,6 +69,7 @@ internal static class StackRules
             new ScopeRule<RemoveStackRequest, RemoveStackResponse>("Control/RemoveStack")
             {
                 Check = static (view, request) => view.RequireStack(request.StackId),
+                Reduce = static (view, response) => view.Redact(response.Warnings),
             },
             new ScopeRule<ListRevisionsRequest, ListRevisionsResponse>("Control/ListRevisions")
             {

@@ -1,0 +1,81 @@
+using Cluster.Control.Production;
+using Cluster.Model.Routes;
+
+namespace Cluster.Control.Exposure;
+
+/// <summary>
+/// Keeps an automatic rollback in a production cluster from reopening what the failed update has narrowed, because nobody
+/// is there to read a warning. Ports and routes that the update has removed do come back.
+/// </summary>
+internal static class KeptRestrictions
+{
+    /// <summary>Returns the spec to roll back to.</summary>
+    /// <param name="view">Has the service with the spec that has failed.</param>
+    /// <param name="target">The earlier spec.</param>
+    public static ServiceSpec Of(StoreView view, ServiceSpec target)
+    {
+        if (!ProductionDefaults.AreOn(view) || view.FindServiceByName(target.Name)?.Spec is not { } failed)
+        {
+            return target;
+        }
+
+        return target with
+        {
+            Ports = [.. target.Ports.SelectMany(port => Narrow(port, failed.Ports)).Distinct()],
+            Routes = [.. Narrow(target.Routes, failed.Routes)],
+        };
+    }
+
+    private static IEnumerable<PortSpec> Narrow(PortSpec port, ValueList<PortSpec> failed)
+    {
+        PortSpec[] successors = [.. failed.Where(other => PortOpenings.NumberOf(other) == PortOpenings.NumberOf(port))];
+        if (!Widens(Reach.Of(port), [.. successors.Select(Reach.Of)]))
+        {
+            return [port];
+        }
+
+        return successors.Select(other => port with { Restriction = other.Restriction, IsLoopbackOnly = other.IsLoopbackOnly });
+    }
+
+    private static List<RouteSpec> Narrow(ValueList<RouteSpec> target, ValueList<RouteSpec> failed)
+    {
+        // The paths of a guarded route that the update has added would fall to a wider route.
+        IEnumerable<RouteSpec> added = failed.Where(route =>
+            HasGuards(route) && !target.Any(route.Replaces) && target.Any(route.Overlaps)
+        );
+        List<RouteSpec> routes = [];
+        foreach (RouteSpec route in target.SelectMany(earlier => Narrow(earlier, failed)).Concat(added))
+        {
+            if (!routes.Exists(route.ConflictsWith))
+            {
+                routes.Add(route);
+            }
+        }
+
+        return routes;
+    }
+
+    private static IEnumerable<RouteSpec> Narrow(RouteSpec route, ValueList<RouteSpec> failed)
+    {
+        RouteSpec[] successors = [.. failed.Where(route.Replaces)];
+        bool reopens = successors.All(HasGuards) && Widens(Reach.Of(route), [.. successors.Select(Reach.Of)]);
+        return reopens ? successors.Select(other => WithGuardsOf(route, other)) : [route];
+    }
+
+    /// <summary>A guard that the update has removed comes back too. If the guards fit no other way, the update's route stays.</summary>
+    private static RouteSpec WithGuardsOf(RouteSpec route, RouteSpec failed)
+    {
+        Result<RouteSpec> guarded = route.WithoutGuards().KeepingGuardsOf(failed);
+        if (guarded.IsOk)
+        {
+            guarded = guarded.Value.KeepingGuardsOf(route);
+        }
+
+        return guarded.IsOk ? guarded.Value : failed with { Port = route.Port };
+    }
+
+    private static bool HasGuards(RouteSpec route) => route.GuardNames().Any();
+
+    private static bool Widens(Reach reach, Reach[] present) =>
+        reach.IsOpen && present.Length > 0 && !present.Any(other => other.Covers(reach));
+}

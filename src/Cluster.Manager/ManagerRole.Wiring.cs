@@ -127,13 +127,15 @@ public sealed partial class ManagerRole
         _operations = new(
             _control, new(nodeExec, volumeData, _control.Committed), volumeData, ids, options.TimeProvider,
             options.Loggers.CreateLogger<StackOperations.StackOperationRunner>());
+        Routes.Dns01.DnsSolvers dns = new(options.DnsHook, new("lego", options.TimeProvider), options.LegoDirectory, options.TimeProvider);
+        RouteSettingChanges routeChanges = new(dns);
         ControlService control = new(
             _control, _raft, authorizer, issuer, problems,
             new ImageResolver(options.FindImageAsync, new ImagePlatformFinder(options.FindPlatformsAsync), options.TimeProvider, _newestImages),
             options.CheckRegistryAsync, options.NodeId, options.AdvertiseAddress, ids, _serviceCounts, options.TimeProvider)
         {
             Reports = _reports, VolumeReports = volumeData.Reports, RegistryLookup = registries, UseLogins = options.UseLogins,
-            Operations = _operations, ImagePorts = new(options.FindExposedPortsAsync, options.TimeProvider),
+            Operations = _operations, ImagePorts = new(options.FindExposedPortsAsync, options.TimeProvider), RouteChanges = routeChanges,
         };
         NodeLogs nodeLogs = new(broker, _control.Committed, _channels, options.NodeId);
         ExecService exec = new(nodeExec, _control.Committed, authorizer, audit, options.Loggers.CreateLogger<ExecService>());
@@ -145,7 +147,6 @@ public sealed partial class ManagerRole
             Authorizer = authorizer,
         };
         NodeProxies proxies = new(nodeExec, _control.Committed, options.TimeProvider);
-        Routes.Dns01.DnsSolvers dns = new(options.DnsHook, new("lego", options.TimeProvider), options.LegoDirectory, options.TimeProvider);
         _sites = new CertificateManager(_control, proxies, dns, new SiteStore(_control, ids), new(options.ResolveSiteAsync), options.TimeProvider,
             options.Loggers.CreateLogger<CertificateManager>());
         Problems.LeaderSignals signals = new(_raft, _sites, _control.Committed, options.TimeProvider);
@@ -188,7 +189,7 @@ public sealed partial class ManagerRole
                 V1.Logs.BindService(logs),
                 V1.Exec.BindService(exec),
                 Watch.BindService(watch),
-                RouteControl.BindService(new RouteControlService(_control, _sites, dns, proxies, authorizer)),
+                RouteControl.BindService(new RouteControlService(_control, _sites, routeChanges, proxies, authorizer)),
                 Alerting.BindService(new AlertingService(_control, _alerts, authorizer, ids)),
                 Logins.BindService(new Login.LoginsService(new(_control, issuer, options.TimeProvider), authorizer, audit)),
                 CsiVolumes.BindService(new CsiVolumesService(_control, authorizer, ids)),

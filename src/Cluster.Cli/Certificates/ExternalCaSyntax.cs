@@ -1,9 +1,10 @@
 using Cluster.Api.V1;
+using Cluster.Cli.Settings;
 using Cluster.Model.Specs;
 
 namespace Cluster.Cli.Certificates;
 
-/// <summary>Parses Swarm's <c>protocol=cfssl,url=https://…[,cacert=FILE]</c>.</summary>
+/// <summary>Parses Swarm's <c>protocol=cfssl,url=https://…[,cacert=FILE]</c>. The certificate's PEM can stand for the file.</summary>
 internal static class ExternalCaSyntax
 {
     public const string Help =
@@ -13,6 +14,9 @@ internal static class ExternalCaSyntax
     private const string Form = $"protocol={ExternalAuthority.Protocol},url=https://…[,cacert=FILE]";
 
     public static IEnumerable<ExternalCa> Parse(IEnumerable<string> texts) => texts.Select(Parse);
+
+    public static string Format(ExternalCa external) => $"protocol={external.Protocol},url={external.Url}"
+        + (external.RootCertificateDer.IsEmpty ? "" : $",cacert={SettingText.OfCertificate(external.RootCertificateDer.Span)}");
 
     private static ExternalCa Parse(string text)
     {
@@ -31,7 +35,9 @@ internal static class ExternalCaSyntax
                     external.Url = value;
                     break;
                 case "cacert":
-                    external.RootCertificateDer = PemFile.ReadCertificate(value);
+                    external.RootCertificateDer = value.StartsWith("-----BEGIN", StringComparison.Ordinal)
+                        ? PemFile.ParseCertificate(value, "cacert")
+                        : PemFile.ReadCertificate(value);
                     break;
                 default:
                     throw new CliException($"external-ca '{text}': unknown key '{part[..equals]}'; expected {Form}");

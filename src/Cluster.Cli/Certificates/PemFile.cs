@@ -10,16 +10,19 @@ internal static class PemFile
     private const long MaxBytes = 64 << 10;
 
     /// <summary>Returns the file's first certificate as DER.</summary>
-    public static ByteString ReadCertificate(string path)
+    public static ByteString ReadCertificate(string path) => ParseCertificate(Read(path), path);
+
+    /// <param name="source">Names the text in an error.</param>
+    public static ByteString ParseCertificate(string pem, string source)
     {
         try
         {
-            using X509Certificate2 certificate = X509Certificate2.CreateFromPem(Read(path));
+            using X509Certificate2 certificate = X509Certificate2.CreateFromPem(pem);
             return ByteString.CopyFrom(certificate.RawData);
         }
         catch (CryptographicException e)
         {
-            throw new CliException($"{path} contains no PEM certificate: {e.Message}");
+            throw new CliException($"{source} contains no PEM certificate: {e.Message}");
         }
     }
 

@@ -56,6 +56,9 @@ internal sealed class CliRoot(CliContext context, string? typedWord)
             NodeRoleCommand.Demote(context), new NodeUnlockCommand(context), new NodeUnlockKeyCommand(context), new NodeTasksCommand(context),
             new NodeRemoveCommand(context), new NodeCaCommand(context), new Setup.NodeAddCommand(context),
             new Maintenance.NodeRebootCommand(context),
+            Group(
+                "settings", "Export the cluster-wide settings to a file, and apply them from it",
+                new Settings.SettingsExportCommand(context), new Settings.SettingsApplyCommand(context)),
         ]),
         Noun("service", "Manage services: containers that the cluster keeps running", () =>
         [

@@ -5,7 +5,7 @@ using EncryptionStage = Cluster.Model.Encryption.EncryptionStage;
 namespace Cluster.Cli.Encryption;
 
 /// <summary>Waits until every node has followed <c>--encrypt-traffic</c>, and names the nodes that have not.</summary>
-internal sealed class EncryptionWaiter(CliContext context, DaemonConnection daemon)
+internal sealed class EncryptionWaiter(CliContext context, DaemonConnection daemon, TextWriter output)
 {
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(500);
@@ -68,7 +68,7 @@ internal sealed class EncryptionWaiter(CliContext context, DaemonConnection daem
             await context.Error.WriteLineAsync(
                 $"{node} is down: it applies the change when it reaches a manager again"
             );
-        await context.Output.WriteLineAsync(
+        await output.WriteLineAsync(
             status.IsWanted ? "Traffic between nodes is encrypted." : "Traffic between nodes is not encrypted."
         );
     }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Cluster.Api.V1;
 using Cluster.Cli.Certificates;
+using Cluster.Cli.Settings;
 using Cluster.Cli.Setup;
 using Cluster.Client.Doctor;
 using Cluster.Client.Nodes;
@@ -21,8 +22,8 @@ internal sealed class NodeInitCommand : CliCommand
     private readonly Option<string> _listen;
     private readonly Option<string> _dataPath;
     private readonly Option<string> _availability;
-    private readonly ClusterSettingFlags _settings;
-    private readonly OverlaySettingFlags _overlays;
+    private readonly SettingFlags<ClusterSpec> _settings;
+    private readonly SettingFlags<ClusterSpec> _overlays;
     private readonly Option<bool> _forceNewCluster;
     private readonly Option<string> _rootCertificate;
     private readonly Option<string> _rootKey;
@@ -39,8 +40,8 @@ internal sealed class NodeInitCommand : CliCommand
         _listen = Text("--listen-addr", "Address or network device to listen on, as ADDRESS[:PORT] (default: 0.0.0.0:2377)" + PerHostValue.Help);
         _dataPath = Text("--data-path-addr", DataPathHelp + PerHostValue.Help);
         _availability = Text("--availability", "Availability of the node: active (default), pause or drain");
-        _settings = new ClusterSettingFlags(this);
-        _overlays = new OverlaySettingFlags(this);
+        _settings = new(this, ClusterSpecSettings.Table);
+        _overlays = new(this, ClusterSpecSettings.Permanent);
         _forceNewCluster = Switch(
             "--force-new-cluster", "Recover from a permanent loss of quorum: continue with this manager alone, keeping the state in its log");
         _rootCertificate = Text("--ca-cert", "Path of a PEM root certificate for the cluster (default: the cluster generates one)");

@@ -1,6 +1,6 @@
 using Cluster.Api.V1;
-using Cluster.Backups.Drills;
 using Cluster.Cli.Production;
+using Cluster.Cli.Settings;
 using Cluster.Client.Nodes;
 
 namespace Cluster.Cli.Nodes;
@@ -17,7 +17,7 @@ internal sealed class NodeUpdateCommand : CliCommand
     private readonly Option<string> _role;
     private readonly Option<bool> _wait;
     private readonly Option<TimeSpan?> _timeout = TimeoutFlag.Create();
-    private readonly ClusterSettingFlags _settings;
+    private readonly SettingFlags<ClusterSpec> _settings;
     private readonly Option<bool> _dryRun;
     private readonly Option<bool> _yes;
     private readonly Argument<string?> _node;
@@ -33,7 +33,7 @@ internal sealed class NodeUpdateCommand : CliCommand
         _role = Text("--role", "With NODE: worker or manager");
         _wait = Switch("--wait", "With --availability drain: wait until no tasks run on the node");
         Add(_timeout);
-        _settings = new ClusterSettingFlags(this);
+        _settings = new(this, ClusterSpecSettings.Table);
         _dryRun = Switch("--dry-run", "Without NODE: check the settings and show their effects, but change nothing");
         _yes = Switch("--yes", "With --production: do not prompt for confirmation", "-y");
         ValueNotNeededSince(NodeInitCommand.SnapshotsBySize, "--max-snapshots", "--snapshot-interval");
@@ -57,7 +57,7 @@ internal sealed class NodeUpdateCommand : CliCommand
         }
 
         List<Option> ofNodes = [_name, _availability, _addLabels, _removeLabels, _role, _wait];
-        if (_settings.EncryptTraffic(flags) is null) ofNodes.Add(_timeout);
+        if (SettingSwitches.Of(_settings, flags).EncryptTraffic is null) ofNodes.Add(_timeout);
         Option? ofNode = ofNodes.FirstOrDefault(option => flags.GetResult(option) is { Implicit: false });
         if (ofNode is not null)
             throw new CliException($"{ofNode.Name} applies to one node: name it, as in 'cluster node update {ofNode.Name} … NODE'");
@@ -71,20 +71,17 @@ internal sealed class NodeUpdateCommand : CliCommand
     {
         if (flags.GetValue(_dryRun))
         {
-            await SettingsPreview.WriteAsync(Context, await SettingsPreview.ReadAsync(daemon, Change, ct));
+            await SettingsPreview.WriteAsync(Output, await SettingsPreview.ReadAsync(daemon, Change, ct));
             await Output.WriteLineAsync("The settings are valid. Nothing was changed.");
             return;
         }
 
-        if (_settings.Production(flags) is not null)
-            await SettingsPreview.ConfirmAsync(Context, await SettingsPreview.ReadAsync(daemon, Change, ct), flags.GetValue(_yes), ct);
+        SettingSwitches switches = SettingSwitches.Of(_settings, flags);
+        if (switches.Production is not null)
+            await SettingsPreview.ConfirmAsync(Context, Output, await SettingsPreview.ReadAsync(daemon, Change, ct), flags.GetValue(_yes), ct);
         await ClusterChange.ApplyAsync(daemon, Change, ct);
         await Output.WriteLineAsync("Cluster updated.");
-        if (_settings.Production(flags) == true) await WeeklyDrill.EnsureAsync(daemon, Context, ct);
-        if (_settings.Autolock(flags) == true) await UnlockKeyNotice.WriteAsync(daemon, Output, ct);
-        if (_settings.EncryptTraffic(flags) is not { } encrypts) return;
-        await Output.FlushAsync(ct);
-        await new Encryption.EncryptionWaiter(Context, daemon).WaitAsync(encrypts, flags.GetValue(_timeout), ct);
+        await switches.FollowUpAsync(Context, daemon, Output, flags.GetValue(_timeout), ct);
 
         void Change(ClusterSpec spec) => _settings.ApplyTo(spec, flags);
     }

@@ -21,24 +21,25 @@ internal static class SettingsPreview
     /// <summary>Prints the effects. Fails unless the user agrees, or there are none.</summary>
     public static async Task ConfirmAsync(
         CliContext context,
+        TextWriter output,
         IReadOnlyList<string> effects,
         bool isConfirmed,
         CancellationToken ct
     )
     {
-        await WriteAsync(context, effects);
+        await WriteAsync(output, effects);
         if (effects.Count > 0 && !isConfirmed)
         {
-            await context.Output.FlushAsync(ct);
+            await output.FlushAsync(ct);
             await Confirmation.AskAsync(context, "Apply these changes?", "changed", ct);
         }
     }
 
-    public static async Task WriteAsync(CliContext context, IReadOnlyList<string> effects)
+    public static async Task WriteAsync(TextWriter output, IReadOnlyList<string> effects)
     {
         foreach (string effect in effects)
         {
-            await context.Output.WriteLineAsync($"- {effect}");
+            await output.WriteLineAsync($"- {effect}");
         }
     }
 }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Cluster.Api.Codec;
 using Cluster.Api.V1;
 using Cluster.Model.Routes;
@@ -15,18 +14,11 @@ internal sealed class EdgeFlags
     private readonly CliContext _context;
     private readonly PeerFlags _trusted = new("--trusted-proxies", "Accept X-Forwarded-* headers");
     private readonly PeerFlags _senders = new("--proxy-protocol-from", "Require the PROXY protocol, version 1 or 2,");
-    private readonly Option<string> _healthPort = new("--health-port")
-    {
-        Description =
-            "Serve a health check for load balancers on this port of every node, which fails while the node is drained; or off",
-    };
 
     public EdgeFlags(Command command, CliContext context)
     {
         _context = context;
-        foreach (
-            Option option in (Option[])[_trusted.Values, _trusted.Files, _senders.Values, _senders.Files, _healthPort]
-        )
+        foreach (Option option in (Option[])[_trusted.Values, _trusted.Files, _senders.Values, _senders.Files])
         {
             command.Add(option);
         }
@@ -70,16 +62,7 @@ internal sealed class EdgeFlags
     {
         change.TrustedProxies = await ReadPeersAsync(flags, _trusted, ct);
         change.ProxyProtocolPeers = await ReadPeersAsync(flags, _senders, ct);
-        if (flags.GetValue(_healthPort) is { } port)
-        {
-            change.HealthPort = port == Off ? 0 : ParsePort(port);
-        }
     }
-
-    private static int ParsePort(string text) =>
-        ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out ushort port) && port > 0
-            ? port
-            : throw new CliException($"--health-port: '{text}' is not a port from 1 to 65535, or off");
 
     private static string[] ParseEntries(string text, string source)
     {

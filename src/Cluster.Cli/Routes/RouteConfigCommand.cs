@@ -1,4 +1,5 @@
 using Cluster.Api.V1;
+using Cluster.Cli.Settings;
 using Cluster.Client.Routes;
 
 namespace Cluster.Cli.Routes;
@@ -10,34 +11,19 @@ internal sealed class RouteConfigCommand : CliCommand
 {
     private const int MaxRootBytes = 32 << 10;
 
-    private static readonly string[] Challenges = ["auto", "http", "tls-alpn", "dns"];
-    private static readonly string[] LogModes = ["on", "errors", "off"];
-
-    private readonly Option<string> _server, _email, _roots, _challenge, _dashboard;
+    private readonly SettingFlags<RouteConfig> _settings;
+    private readonly Option<string> _roots;
     private readonly AcmeFlags _acme;
-    private readonly Option<string> _accessLog;
-    private readonly Option<bool> _labels, _root;
+    private readonly Option<bool> _root;
     private readonly EdgeFlags _edge;
 
     public RouteConfigCommand(CliContext context)
         : base(context, "config", "Show or change the HTTP routing settings: the source of certificates, and support for Traefik labels")
     {
-        _server = Text(
-            "--acme",
-            "Order certificates from this ACME server, and accept its terms: letsencrypt, letsencrypt-staging, the "
-                + "URL of a directory, or off");
-        _email = Text("--acme-email", "Contact email address for a new ACME account");
+        _settings = new(this, RoutingSettings.Table);
         _roots = Text(
             "--acme-ca-cert", "PEM file with the root CA of a private ACME server; or off, to trust the system's roots", "--acme-ca");
-        _challenge = Text("--acme-challenge",
-            "ACME challenge type: auto (default), http, tls-alpn, or dns with --acme-dns-provider or 'clusterd --acme-dns-hook'");
-        _challenge.AcceptOnlyFromAmong(Challenges);
         _acme = new((name, description) => Text(name, description));
-        _accessLog = Text("--access-log", "What the nodes record for 'route logs': on (default), errors, or off");
-        _accessLog.AcceptOnlyFromAmong(LogModes);
-        _labels = Switch(
-            "--traefik-labels", "Create routes from the traefik.* labels of services; --traefik-labels=false disables this");
-        _dashboard = Text("--dashboard", "Serve the dashboard at this host name, such as cluster.example.com, on port 443 of every node; or off");
         _edge = new(this, context);
         _root = Switch("--print-root", "Print only the root certificate of the cluster's internal CA for routes (PEM)");
     }
@@ -67,11 +53,11 @@ internal sealed class RouteConfigCommand : CliCommand
 
         await Output.WriteLineAsync($"ACME server:     {(config.AcmeServer.Length > 0 ? config.AcmeServer : "off")}");
         if (config.AcmeEmail.Length > 0) await Output.WriteLineAsync($"ACME email:      {config.AcmeEmail}");
-        await Output.WriteLineAsync($"ACME challenge:  {Challenges.ElementAtOrDefault((int)config.Challenge)}");
+        await Output.WriteLineAsync($"ACME challenge:  {RoutingSettings.Challenges.ElementAtOrDefault((int)config.Challenge)}");
         foreach (string line in AcmeFlags.Describe(config.Acme)) await Output.WriteLineAsync(line);
         await Output.WriteLineAsync($"Traefik labels:  {(config.TraefikLabels ? "on" : "off")}");
         if (change.HasAccessLog || config.HasAccessLog)
-            await Output.WriteLineAsync($"Access log:      {LogModes.ElementAtOrDefault((int)config.AccessLog)}");
+            await Output.WriteLineAsync($"Access log:      {RoutingSettings.LogModes.ElementAtOrDefault((int)config.AccessLog)}");
         if (config.DashboardHost.Length > 0) await Output.WriteLineAsync($"Dashboard:       https://{config.DashboardHost}");
         await EdgeFlags.PrintAsync(config, Output);
     }
@@ -80,24 +66,8 @@ internal sealed class RouteConfigCommand : CliCommand
     {
         RouteConfig change = new();
         await _edge.ReadAsync(flags, change, ct);
-        if (flags.GetValue(_server) is { } server)
-        {
-            change.AcmeServer = server switch
-            {
-                "letsencrypt" => "https://acme-v02.api.letsencrypt.org/directory",
-                "letsencrypt-staging" => "https://acme-staging-v02.api.letsencrypt.org/directory",
-                "off" => "",
-                _ => server,
-            };
-        }
-
-        if (flags.GetValue(_dashboard) is { } host) change.DashboardHost = host == "off" ? "" : host.ToLowerInvariant();
         change.Acme = await _acme.ReadAsync(Context, flags, ct);
-        if (flags.GetValue(_accessLog) is { } mode) change.AccessLog = (RouteLogMode)Array.IndexOf(LogModes, mode);
-        if (flags.GetValue(_email) is { } email) change.AcmeEmail = email;
-        if (flags.GetValue(_challenge) is { } challenge)
-            change.Challenge = (RouteChallenge)Array.IndexOf(Challenges, challenge);
-        if (flags.GetResult(_labels) is { Implicit: false }) change.TraefikLabels = flags.GetValue(_labels);
+        _settings.ApplyTo(change, flags);
         if (flags.GetValue(_roots) is not { } path) return change;
         if (path == Spelling.Off) path = "";
         change.AcmeRoots = path.Length == 0 ? "" : await InputFile.ReadTextAsync(Context, path, MaxRootBytes, ct);

@@ -17,6 +17,9 @@ public static class RegistryCommands
 
     public static readonly RequestKind<ClusterRecord> RemoveRequest = ClusterCommands.UpdateRequest with { Operation = "registry.remove" };
 
+    private static ClusterError TooMany =>
+        ClusterError.FailedPrecondition($"the cluster already has the maximum of {MaxRegistries} registries: remove one first");
+
     /// <summary>Fills in the fields that the caller omitted from the stored settings, and keeps the logins that it does not replace.</summary>
     public static Registry Complete(ClusterRecord? cluster, Registry registry)
     {
@@ -65,8 +68,7 @@ public static class RegistryCommands
                     + "remove some with 'cluster registry logout'");
         }
 
-        if (registries.Count > MaxRegistries)
-            return ClusterError.FailedPrecondition($"the cluster already has the maximum of {MaxRegistries} registries: remove one first");
+        if (registries.Count > MaxRegistries) return TooMany;
         if (registries != cluster.Registries) transaction.Put(cluster with { Registries = registries });
         return transaction.Cluster!;
     }
@@ -87,6 +89,20 @@ public static class RegistryCommands
         IEnumerable<Registry> registries = cluster.Registries.Select(other => other.Name == name ? rest : other);
         transaction.Put(cluster with { Registries = registries.Where(static other => !other.IsEmpty()).ToValueList() });
         return transaction.Cluster!;
+    }
+
+    /// <summary>Replaces a registry's mirrors, CA certificates and use of plain HTTP, also with none. Its logins stay.</summary>
+    internal static ClusterError? ReplaceSettings(WorkingTransaction transaction, Registry settings)
+    {
+        if (transaction.Cluster is not { } cluster) return ClusterCommands.NoCluster;
+        Registry known = Find(cluster, settings.Name) ?? new Registry { Name = settings.Name };
+        Registry changed = known with { Roots = settings.Roots, Mirrors = settings.Mirrors, IsInsecure = settings.IsInsecure };
+        if (!changed.IsEmpty() && (RegistryValidator.Validate(changed) ?? CheckLevel(cluster.FeatureLevel, changed)) is { } error) return error;
+        ValueList<Registry> registries = Without(cluster, changed.Name).Append(changed).Where(static other => !other.IsEmpty())
+            .OrderBy(static other => other.Name, StringComparer.Ordinal).ToValueList();
+        if (registries.Count > MaxRegistries) return TooMany;
+        if (registries != cluster.Registries) transaction.Put(cluster with { Registries = registries });
+        return null;
     }
 
     /// <summary>Removes the logins that came with a service.</summary>

@@ -38,26 +38,6 @@ internal sealed partial class ControlService(
     public override Task<GetClusterResponse> GetCluster(GetClusterRequest request, ServerCallContext context) =>
         ReadAsync(context, view => new GetClusterResponse { Cluster = ClusterOf(view).ToPublicProto() });
 
-    public override Task<UpdateClusterResponse> UpdateCluster(UpdateClusterRequest request, ServerCallContext context) => Replies.Of(async () =>
-    {
-        if (request.Spec is null) throw Replies.Refused(ErrorKind.Invalid, "spec: missing");
-        Model.Specs.ClusterSpec spec = request.Spec.ToModel();
-        ImmutableArray<byte> unlockKey = UnlockKeys.New();
-        if (request.DryRun)
-        {
-            Store.StoreSnapshot view = await control.ReadForUserAsync(context.CancellationToken);
-            Store.WorkingTransaction trial = new(view, view.Time);
-            ClusterRecord planned = ClusterCommands.Update(trial, request.Version, spec, unlockKey).OrThrow();
-            return new UpdateClusterResponse { Cluster = planned.ToPublicProto(), Effects = { Control.Production.SettingEffects.Of(view, trial) } };
-        }
-
-        RequestId requestId = ReadRequestId(request.RequestId);
-        ClusterRecord cluster = (await control.SubmitAsync(
-            ActorOf(context), requestId, ClusterCommands.UpdateRequest, tx => ClusterCommands.Update(tx, request.Version, spec, unlockKey),
-            context.CancellationToken)).OrThrow();
-        return new UpdateClusterResponse { Cluster = cluster.ToPublicProto() };
-    });
-
     public override Task<GetJoinTokensResponse> GetJoinTokens(GetJoinTokensRequest request, ServerCallContext context) =>
         ReadAsync(context, view => TokensOf(ClusterOf(view)));
 

@@ -15,7 +15,7 @@ namespace Cluster.Manager.Routes;
 
 /// <summary>Lists the routes with what answers them, and changes the cluster's settings for routes.</summary>
 internal sealed class RouteControlService(
-    ManagerEventLoop control, CertificateManager certifier, Dns01.DnsSolvers dns, NodeProxies proxies, Authorizer authorizer)
+    ManagerEventLoop control, CertificateManager certifier, RouteSettingChanges changes, NodeProxies proxies, Authorizer authorizer)
     : V1.RouteControl.RouteControlBase
 {
     public override Task<V1.ListRoutesResponse> ListRoutes(V1.ListRoutesRequest request, ServerCallContext context) =>
@@ -53,24 +53,13 @@ internal sealed class RouteControlService(
         V1.UpdateRouteSettingsRequest request, ServerCallContext context) =>
         Replies.Of(async () =>
     {
-        V1.RouteConfig change = request.Config ?? new();
-        StoreSnapshot view = control.Committed.Current;
-        (await dns.CheckAsync(view, RouteCommands.SettingsOf(view).Acme.With(change.Acme), context.CancellationToken)).OrThrow();
+        Func<StoreView, RouteSettings, RouteSettings> change =
+            await changes.PrepareAsync(control.Committed.Current, request.Config ?? new(), context.CancellationToken);
         return (await control.SubmitAsync(
             authorizer.CallerOf(context).Actor,
-            transaction => RouteCommands.Configure(transaction, settings => Apply(transaction, settings, change)),
+            transaction => RouteCommands.Configure(transaction, settings => change(transaction, settings)),
             context.CancellationToken)).OrThrow().ToPublicProto();
     });
-
-    /// <summary>A server ignores the binding of an account that exists, so another binding needs another account.</summary>
-    private static RouteSettings Apply(StoreView view, RouteSettings present, V1.RouteConfig change)
-    {
-        RouteSettings next = present.With(change);
-        if (change.HasTraefikLabels) next = TraefikUpgrade.Confirm(view, next);
-        if (next.Acme.EabKeyId.Length == 0 || next.Acme.EabKeyId == present.Acme.EabKeyId) return next;
-        using System.Security.Cryptography.ECDsa key = SiteRoot.NewKey();
-        return next with { AccountKey = key.ExportPkcs8PrivateKeyPem() };
-    }
 
     private static V1.RouteRemark NoteForeignCover(StoreSnapshot view, SitePlan site) => new()
     {

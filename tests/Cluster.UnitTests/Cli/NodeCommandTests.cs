@@ -104,7 +104,7 @@ public sealed class NodeCommandTests : IAsyncLifetime
         Assert.Equal(["10.20.0.0/16", "10.30.0.0/16", "10.40.0.0/16"], overlays.AddressPools);
         Assert.Equal((26, 7789, "eth1"), (overlays.SubnetPrefixLength, overlays.DataPathPort, _daemon.Node.Initialised!.DataPathAddress));
         Assert.Contains(
-            "--default-addr-pool '10.20.0.1/16' is not a subnet", await _daemon.FailAsync("node", "init", "--default-addr-pool", "10.20.0.1/16"),
+            "--default-addr-pool: '10.20.0.1/16' is not a subnet", await _daemon.FailAsync("node", "init", "--default-addr-pool", "10.20.0.1/16"),
             StringComparison.Ordinal);
         Assert.Contains(
             "--default-addr-pool cannot be combined with --force-new-cluster",

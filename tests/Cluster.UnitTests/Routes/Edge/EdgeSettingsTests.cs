@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text;
 using Cluster.Cli.Routes;
+using Cluster.Cli.Settings;
 using Cluster.Client.CommandLine;
 using Cluster.Control.Api;
 using Cluster.Model;
@@ -95,7 +96,9 @@ public sealed class EdgeSettingsTests
         Command command = new("config");
         EdgeFlags flags = new(command, context);
         V1.RouteConfig change = new();
+        SettingFlags<V1.RouteConfig> settings = new(command, RoutingSettings.Table);
         await flags.ReadAsync(command.Parse(arguments), change, CancellationToken.None);
+        settings.ApplyTo(change, command.Parse(arguments));
         return change;
     }
 }

@@ -146,9 +146,10 @@ internal sealed class DispatcherSession : IDispatcherSession
             await call.RequestStream.CompleteAsync();
             await client.DrainAsync(ct);
         }
-        catch (RpcException e) when (e.StatusCode == StatusCode.OK)
+        catch (RpcException e) when (e.StatusCode == StatusCode.OK || (e.StatusCode == StatusCode.Cancelled && !ct.IsCancellationRequested))
         {
-            // The manager has ended the call because its client has left, which is how every backup releases its snapshots.
+            // The manager has ended or cancelled the call because its client has left. That is how every backup releases its
+            // snapshots, and how a search ends that has found enough.
         }
         catch (Exception e) when (e is RpcException or InvalidOperationException or IOException)
         {

@@ -248,15 +248,7 @@ public sealed class ExecTests : IAsyncLifetime
             }
             else if (message is ManagerMessage.ExecRequest request)
             {
-                try
-                {
-                    await _session.ServeExecAsync(request.ExecId, (client, _) => run(client, request), Ct);
-                }
-                catch (SessionLostException)
-                {
-                    // The person has gone.
-                }
-
+                await _session.ServeExecAsync(request.ExecId, (client, _) => run(client, request), Ct);
                 return;
             }
         }

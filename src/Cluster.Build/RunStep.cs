@@ -82,8 +82,7 @@ internal sealed class RunStep(
         OverlayMount root =
             OverlayMount.Of(await snapshots.PrepareAsync(container.Id, container.Id.ToString(), below, ct));
         int exitCode = await container.RunAsync((stream, output) => PrintAsync(build, stream, output, ct), ct);
-        if (exitCode != 0)
-            throw new StepFailedException($"The command '{string.Join(' ', command)}' returned a non-zero code: {exitCode}", exitCode);
+        if (exitCode != 0) throw StepFailedException.Of(command, exitCode, container);
         if (missing.Count > 0) MountPoints.Remove(root.Written, missing);
         return await layers.OfContainerAsync(container.Id, isPaused: false, build.Lease, ct)
             ?? throw new RuntimeException("the files that the command wrote are gone", IsTemporary: true);

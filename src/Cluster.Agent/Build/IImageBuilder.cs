@@ -93,6 +93,9 @@ public interface IStepContainer : IAsyncDisposable
 {
     TaskId Id { get; }
 
+    /// <summary>Whether the kernel has killed one of its processes for lack of memory. Known after <see cref="RunAsync"/>.</summary>
+    bool WasOutOfMemory { get; }
+
     /// <summary>Runs the container until it has exited and all output is consumed, and returns its exit code.</summary>
     Task<int> RunAsync(Func<ContainerStream, ReadOnlyMemory<byte>, Task> printAsync, CancellationToken ct);
 }
@@ -196,4 +199,11 @@ public sealed record ImageDescription(string Digest, ReadOnlyMemory<byte> Config
 public sealed class StepFailedException(string message, int exitCode) : Exception(message)
 {
     public int ExitCode { get; } = exitCode;
+
+    public static StepFailedException Of(IEnumerable<string> command, int exitCode, IStepContainer container)
+    {
+        // A fast leak meets the kernel before the node evicts it, and the exit code alone would not say why.
+        string cause = container.WasOutOfMemory ? " (the node ran out of memory, and the kernel killed a process of this step)" : "";
+        return new($"The command '{string.Join(' ', command)}' returned a non-zero code: {exitCode}{cause}", exitCode);
+    }
 }

@@ -19,6 +19,8 @@ internal sealed class StepContainer(ContainerController controller, Cancellation
 
     public static bool Is(StandaloneSpec spec) => spec.Container.Labels.Get(Label) is not null;
 
+    public bool WasOutOfMemory { get; private set; }
+
     public async Task<int> RunAsync(Func<ContainerStream, ReadOnlyMemory<byte>, Task> printAsync, CancellationToken ct)
     {
         using AttachedClients.Attachment attachment = controller.People.Attach();
@@ -30,13 +32,7 @@ internal sealed class StepContainer(ContainerController controller, Cancellation
             throw new RuntimeException(ended.Status.Error, IsTemporary: false);
         }
 
-        // A fast leak meets the kernel before the node evicts it, and the exit code alone would not say why.
-        if (ended.Status is { WasOutOfMemory: true, ExitCode: not 0 })
-        {
-            byte[] cause = [.. "The node ran out of memory, and the kernel killed a process of this step.\n"u8];
-            await printAsync(ContainerStream.Stderr, cause);
-        }
-
+        WasOutOfMemory = ended.Status.WasOutOfMemory;
         return ended.Status.ExitCode;
     }
 

@@ -136,9 +136,7 @@ public sealed class NodeProtectionTests(ITestOutputHelper output)
         output.WriteLine($"--- build\n{build.Output}\n{build.Errors}");
         Assert.NotEqual(0, build.ExitCode);
 
-        // An eviction is the build's error. If the kernel is faster, the cause is in the output of the step.
-        bool wasKernelFaster = build.Errors.Contains("non-zero code: 137", StringComparison.Ordinal);
-        Assert.Contains("ran out of memory", wasKernelFaster ? build.Output : build.Errors, StringComparison.Ordinal);
+        Assert.Contains("ran out of memory", build.Errors, StringComparison.Ordinal);
         await PrintsAsync(["status"], "memory", "the build of greedy:1");
         await CheckSurvivorsAsync();
     }

@@ -23,26 +23,19 @@ public sealed class StepContainerTests : LocalMachineTest
     [Theory]
     [InlineData(137, true, true)]
     [InlineData(2, true, true)] // make, after its compiler was killed
-    [InlineData(0, true, false)]
     [InlineData(137, false, false)]
     public async Task Names_a_lack_of_memory_that_has_failed_it(int exitCode, bool wasKilled, bool isNamed)
     {
         await using IStepContainer container = await CreateAsync("print", "hello");
-        string errors = "";
-        Task<int> running = container.RunAsync(PrintAsync, Ct);
+        Task<int> running = container.RunAsync(static (_, _) => Task.CompletedTask, Ct);
         await Machine.Containers.All.Single().UntilAsync(static one => one.Status.State == LocalState.Running, Ct);
 
         ContainerExit exit = new(exitCode, DateTimeOffset.UnixEpoch, wasKilled, WasNodeFull: wasKilled);
         Machine.Runtime.Change(() => Machine.Machine.End(container.Id, exit));
 
         Assert.Equal(exitCode, await running);
-        Assert.Equal(isNamed, errors.Contains("ran out of memory", StringComparison.Ordinal));
-
-        Task PrintAsync(ContainerStream stream, ReadOnlyMemory<byte> output)
-        {
-            errors += stream == ContainerStream.Stderr ? Encoding.UTF8.GetString(output.Span) : "";
-            return Task.CompletedTask;
-        }
+        string error = StepFailedException.Of(["make"], exitCode, container).Message;
+        Assert.Equal(isNamed, error.Contains("ran out of memory", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -113,7 +113,7 @@ internal static class PageQueries
         IEnumerable<StackDifference> Between(Revision before, Revision after) => isStack
             ? StackDifference.Between(list, before, after)
             : [new(StackMember.Service, "", StackAction.Updated,
-                [.. SpecDifference.Of(before.Services[0], after.Services[0])])];
+                [.. SpecDifference.ChangesOf(before.Services[0], after.Services[0])])];
     }
 
     private static async Task<JsonNode> TaskAsync(ClusterConnection daemon, string id, CancellationToken ct)

@@ -94,7 +94,7 @@ internal static class StackEditor
             DeployStackResponse response = await daemon.DeployAsync(request, ct);
             warnings.AddRange(response.Warnings.Concat(response.Notes).Select(Unplaced));
             answer["risks"] = JsonText.Of(response.Warnings);
-            return DifferenceJson.Of(ChangesOf(response), response.Before?.ToModel(), response.After?.ToModel());
+            return DifferenceJson.Of(StackDifference.Of(response), response.Before?.ToModel(), response.After?.ToModel());
         }
     }
 
@@ -173,17 +173,6 @@ internal static class StackEditor
         ];
         return images.Where(image => ImageReference.Parse(image) is { IsOk: true } name
             && known.Contains(name.Value.Familiar));
-    }
-
-    private static IEnumerable<StackDifference> ChangesOf(DeployStackResponse response)
-    {
-        StackDifference[] fields = response.After is null
-            ? []
-            : [.. StackDifference.Between(new([], response.Files), response.Before?.ToModel(),
-                response.After.ToModel())];
-        return response.Changes.Select(change => new StackDifference(
-            change.Member, change.Name, change.Action,
-            Array.Find(fields, one => one.Member == change.Member && one.Name == change.Name)?.Fields ?? []));
     }
 
     private static ComposeProblem Unplaced(string message) => new("", 0, 0, "", message);

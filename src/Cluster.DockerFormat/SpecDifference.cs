@@ -6,26 +6,29 @@ using Cluster.Model.SystemCalls;
 namespace Cluster.DockerFormat;
 
 /// <summary>
-/// Lists the differences between two specs, one line per field, with fields named as in <c>inspect</c>.
+/// Lists the differences between two specs, with fields named as in <c>inspect</c>.
 /// </summary>
 public static class SpecDifference
 {
     /// <summary>This field is too long for one line.</summary>
     private const string Profile = ".Privileges.Seccomp.Profile";
 
+    /// <summary>Returns a line for each change.</summary>
+    public static IEnumerable<string> Of(ServiceSpec before, ServiceSpec after) => ChangesOf(before, after).Select(static one => one.ToString());
+
     /// <summary>Within a range of replicas the count is the scaler's, and no change of the user.</summary>
-    public static IEnumerable<string> Of(ServiceSpec before, ServiceSpec after) => Of(
+    public static IEnumerable<FieldChange> ChangesOf(ServiceSpec before, ServiceSpec after) => ChangesOf(
         ServiceJson.Of(after.Scaling is null ? before : before with { Replicas = after.Replicas }),
             ServiceJson.Of(after));
 
-    public static IEnumerable<string> Of(JsonObject before, JsonObject after) => Between("", before, after, isNew: false);
+    public static IEnumerable<FieldChange> ChangesOf(JsonObject before, JsonObject after) => Between("", before, after, isNew: false);
 
     /// <summary>Lists the fields that a new spec sets.</summary>
     /// <param name="plain">A spec that sets nothing.</param>
     /// <param name="created">The new spec.</param>
-    public static IEnumerable<string> OfNew(JsonObject plain, JsonObject created) => Between("", plain, created, isNew: true);
+    public static IEnumerable<FieldChange> OfNew(JsonObject plain, JsonObject created) => Between("", plain, created, isNew: true);
 
-    private static IEnumerable<string> Between(string path, JsonNode? before, JsonNode? after, bool isNew)
+    private static IEnumerable<FieldChange> Between(string path, JsonNode? before, JsonNode? after, bool isNew)
     {
         if (JsonNode.DeepEquals(before, after)) return [];
         if (path.Contains(".Scaling.", StringComparison.Ordinal) && IsEmpty(before) && IsEmpty(after)) return [];
@@ -37,27 +40,27 @@ public static class SpecDifference
         }
 
         if (before is not JsonArray && after is not JsonArray)
-            return [isNew ? $"{path}: {Text(path, after)}" : $"{path}: {Text(path, before)} -> {Text(path, after)}"];
-        string[] gone = Items(before), come = Items(after);
-        IEnumerable<string> added = come.Except(gone, StringComparer.Ordinal).Select(item => $"{path}: + {item}");
+        {
+            return isNew
+                ? [new(path, FieldAction.Set, null, Shown(path, after))]
+                : [new(path, FieldAction.Changed, Shown(path, before), Shown(path, after))];
+        }
+
+        IEnumerable<FieldChange> added = ItemsOnlyIn(after, before).Select(item => new FieldChange(path, FieldAction.Added, null, item));
         if (isNew) return added;
-        IEnumerable<string> changes = gone.Except(come, StringComparer.Ordinal).Select(item => $"{path}: - {item}").Concat(added);
-        return changes.DefaultIfEmpty($"{path}: in another order");
+        IEnumerable<FieldChange> removed = ItemsOnlyIn(before, after).Select(item => new FieldChange(path, FieldAction.Removed, item, null));
+        return removed.Concat(added).DefaultIfEmpty(new(path, FieldAction.Reordered, before, after));
     }
 
-    private static bool IsEmpty(JsonNode? value) => value is null or JsonArray { Count: 0 } || Text(value).Length == 0;
+    private static bool IsEmpty(JsonNode? value) => value is null or JsonArray { Count: 0 } || FieldChange.TextOf(value).Length == 0;
 
-    private static string[] Items(JsonNode? list) => [.. (list as JsonArray ?? []).Select(Text)];
+    private static IEnumerable<JsonNode?> ItemsOnlyIn(JsonNode? list, JsonNode? other) =>
+        (list as JsonArray ?? []).ExceptBy((other as JsonArray ?? []).Select(FieldChange.TextOf), FieldChange.TextOf, StringComparer.Ordinal);
 
-    private static string Text(string path, JsonNode? value) =>
-        value is not null && path.EndsWith(Profile, StringComparison.Ordinal) ? ProfileSummary.OfBase64(Text(value)) : Text(value);
-
-    private static string Text(JsonNode? value) => value switch
-    {
-        null => "(not set)",
-        JsonValue single when single.TryGetValue(out string? text) => text,
-        _ => JsonText.Compact(value),
-    };
+    private static JsonNode? Shown(string path, JsonNode? value) =>
+        value is not null && path.EndsWith(Profile, StringComparison.Ordinal)
+            ? JsonValue.Create(ProfileSummary.OfBase64(FieldChange.TextOf(value)))
+            : value;
 }
 
 /// <summary>

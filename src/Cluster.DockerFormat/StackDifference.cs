@@ -14,9 +14,12 @@ namespace Cluster.DockerFormat;
 /// <summary>
 /// The differences in one stack member between two revisions, in the fields that <c>inspect</c> shows.
 /// </summary>
-/// <param name="Fields">A line for each changed field. Empty for a removed member.</param>
-public sealed record StackDifference(StackMember Member, string Name, StackAction Action, IReadOnlyList<string> Fields)
+/// <param name="Changes">Empty for a removed member.</param>
+public sealed record StackDifference(StackMember Member, string Name, StackAction Action, IReadOnlyList<FieldChange> Changes)
 {
+    /// <summary>A line for each change.</summary>
+    public IEnumerable<string> Fields => Changes.Select(static change => change.ToString());
+
     /// <summary>Services are shown by name alone.</summary>
     public string Title => Member == StackMember.Service ? Name : $"{Member.ToString().ToLowerInvariant()} {Name}";
 
@@ -34,8 +37,19 @@ public sealed record StackDifference(StackMember Member, string Name, StackActio
             Shape? was = old.GetValueOrDefault(key), now = present.GetValueOrDefault(key);
             if (now is null) yield return new(member, name, StackAction.Removed, []);
             else if (was is null) yield return new(member, name, StackAction.Created, [.. SpecDifference.OfNew(now.Plain, now.Spec)]);
-            else if (SpecDifference.Of(was.Spec, now.Spec).ToArray() is [_, ..] fields) yield return new(member, name, StackAction.Updated, fields);
+            else if (SpecDifference.ChangesOf(was.Spec, now.Spec).ToArray() is [_, ..] fields)
+                yield return new(member, name, StackAction.Updated, fields);
         }
+    }
+
+    /// <summary>Returns the members that a deployment changes, in its order. Only a dry run tells their fields.</summary>
+    public static IEnumerable<StackDifference> Of(DeployStackResponse response)
+    {
+        StackDifference[] planned =
+            response.After is null ? [] : [.. Between(new([], response.Files), response.Before?.ToModel(), response.After.ToModel())];
+        return response.Changes.Select(change => new StackDifference(
+            change.Member, change.Name, change.Action,
+            Array.Find(planned, one => one.Member == change.Member && one.Name == change.Name)?.Changes ?? []));
     }
 
     private static Dictionary<(StackMember Member, string Name), Shape> ShapesOf(Revision revision, RevisionList list)

@@ -1,4 +1,5 @@
 using Cluster.Client.Ssh;
+using Cluster.Import.Planning;
 using Cluster.Import.Progress;
 using Cluster.Import.Source;
 
@@ -17,6 +18,17 @@ internal sealed record ImportSession(
 
     /// <summary>The period is short, because some waits are downtime.</summary>
     public Polling Polling => new(Context, Options.Timeout) { Period = TimeSpan.FromMilliseconds(50) };
+
+    public ImportReport Report { get; init; } = new();
+
+    /// <summary>Adds what happens to stacks of the journal to the report, and prints it.</summary>
+    public Task PrintStepAsync(ImportAction action, ImportRecord record, string title, params IEnumerable<string> details)
+    {
+        Findings findings = new();
+        findings.Actions.AddRange(details);
+        Report.Steps.Add(new(action, record, findings));
+        return PrintAsync(title, findings.Actions);
+    }
 
     /// <summary>Prints a line, and indented ones below it.</summary>
     public async Task PrintAsync(string line, params IEnumerable<string> details)

@@ -115,7 +115,9 @@ internal sealed class Importer(ImportSession session)
             if (missing.Except(Options.Stacks).Any())
             {
                 string names = string.Join(' ', missing);
-                await session.PrintAsync(
+                await session.PrintStepAsync(
+                    ImportAction.None,
+                    record,
                     $"{names}: imported earlier, but runs on neither side",
                     $"'cluster import {Options.Source} {names}' starts it on the cluster's volumes"
                 );
@@ -135,7 +137,9 @@ internal sealed class Importer(ImportSession session)
             }
 
             IEnumerable<string> removed = record.Services.Where(service => !target.HasService(service));
-            await session.PrintAsync(
+            await session.PrintStepAsync(
+                ImportAction.None,
+                record,
                 $"{record.Name}: already imported",
                 removed.Select(static service => $"service {service} has since been removed from the cluster")
             );
@@ -161,7 +165,7 @@ internal sealed class Importer(ImportSession session)
         IEnumerable<string> running = record
             .Services.Where(source.Runs)
             .Select(static service => $"the old service {service} is running");
-        await session.PrintAsync($"resume {record.Name}", running.Append(next));
+        await session.PrintStepAsync(ImportAction.Resume, record, $"resume {record.Name}", running.Append(next));
         if (await session.ConfirmAsync("Resume?", ct))
         {
             await new ImportRun(session, record, source.Id).ResumeAsync(ct);

@@ -5,27 +5,54 @@ using Cluster.Model.Time;
 
 namespace Cluster.Backups.Drills;
 
-/// <summary>Prints a drill for <c>backup status</c>. No field has the name of one of the backup, which scripts look for.</summary>
-internal static class DrillStatus
+/// <summary>A drill with the result of one run.</summary>
+/// <param name="Job">The drill's job.</param>
+/// <param name="Run">A run that has ended, or null if there is none.</param>
+internal sealed record DrillStatus(ServiceRecord Job, JobRun? Run)
 {
-    public static void Print(CliContext context, ServiceRecord job)
-    {
-        Field("Drill", BackupLabels.DrillOf(job.Spec)!);
-        Field("  Runs", DescribeSchedule(job));
-        if (job.Job!.Present is { State: JobRunState.Running } active)
+    public string Name => BackupLabels.DrillOf(Job.Spec)!;
+
+    /// <summary>None unless a run is in progress.</summary>
+    public ClusterTime RunningSince => Job.Job!.Present is { State: JobRunState.Running } active ? active.StartedAt : default;
+
+    public bool HasPassed => Run?.State == JobRunState.Completed;
+
+    /// <summary>passed, failed or none.</summary>
+    public string Verdict =>
+        Run switch
         {
-            Field("  Running", $"since {Describe(active.StartedAt, context)}");
+            null => "none",
+            _ when HasPassed => "passed",
+            _ => "failed",
+        };
+
+    /// <summary>Null if the run has not written them.</summary>
+    public DrillResult? Details => DrillResult.Of(Job, Run);
+
+    /// <summary>Empty unless the run has failed.</summary>
+    public string Reason => Run is null || HasPassed ? "" : DrillResult.ReasonOf(Job, Run);
+
+    /// <summary>Returns the drill with its last result.</summary>
+    public static DrillStatus Of(ServiceRecord job) => new(job, DrillResult.LastRunOf(job));
+
+    /// <summary>No field has the name of one of the backup in <c>backup status</c>, which scripts look for.</summary>
+    public void Print(CliContext context, TextWriter output)
+    {
+        Field("Drill", Name);
+        Field("  Runs", DescribeSchedule(Job));
+        if (!RunningSince.IsNone)
+        {
+            Field("  Running", $"since {Describe(RunningSince, context)}");
         }
 
-        if (DrillResult.LastRunOf(job) is not { } run)
+        if (Run is null)
         {
-            Field("  Result", "none");
+            Field("  Result", Verdict);
             return;
         }
 
-        bool hasPassed = run.State == JobRunState.Completed;
-        DrillResult? result = DrillResult.Of(job, run);
-        Field("  Result", $"{Describe(run.EndedAt, context)}: {(hasPassed ? "passed" : "failed")}");
+        DrillResult? result = Details;
+        Field("  Result", $"{Describe(Run.EndedAt, context)}: {Verdict}");
         if (result is { Backup.Length: > 0 })
         {
             Field("  Backup", $"{result.Backup}, taken {Describe(result.TakenAt, context)}");
@@ -36,18 +63,18 @@ internal static class DrillStatus
             Field("  Warning", result.Warning);
         }
 
-        if (!hasPassed)
+        if (!HasPassed)
         {
-            Field("  Reason", DrillResult.ReasonOf(job, run));
+            Field("  Reason", Reason);
         }
         else if (result is not null)
         {
             Field("  Restored", $"in {Describe(result.RestoreDuration)}");
         }
 
-        Field("  Output", $"cluster service logs {job.Spec.Name}");
+        Field("  Output", $"cluster service logs {Job.Spec.Name}");
 
-        void Field(string name, string value) => context.Output.WriteLine($"{name + ":", -14}{value}");
+        void Field(string name, string value) => output.WriteLine($"{name + ":", -14}{value}");
     }
 
     public static string Describe(ClusterTime time, CliContext context) =>

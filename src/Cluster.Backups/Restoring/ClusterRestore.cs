@@ -17,7 +17,8 @@ internal sealed class ClusterRestore(
     DaemonConnection daemon,
     CliContext context,
     RestoreOptions options,
-    LocalRepository repository
+    LocalRepository repository,
+    RestoreResult result
 )
 {
     private const int ImagePartBytes = 1 << 20;
@@ -29,7 +30,7 @@ internal sealed class ClusterRestore(
         GetNodeStatusResponse status = await daemon.CallAsync(() => daemon.Node.GetStatusAsync(new(), daemon.Soon(ct)));
         PendingRestore? begun = await FindBegunAsync(status, ct);
         RestoreSource source = await RestoreSource.ReadAsync(repository, options.Backup ?? begun?.Backup, options, ct);
-        new RestoreReport(context, source).PrintBackup();
+        new RestoreReport(context, source, result).PrintBackup();
         if (options.IsDryRun)
         {
             await RehearseAsync(source, begun, ct);
@@ -152,7 +153,7 @@ internal sealed class ClusterRestore(
             },
             services
         );
-        new RestoreReport(context, source).PrintPlan(plan, services);
+        new RestoreReport(context, source, result).PrintPlan(plan, services);
         return plan;
     }
 
@@ -211,6 +212,7 @@ internal sealed class ClusterRestore(
         ServiceRevival revival = new(daemon, context, source, options);
         await revival.WaitAsync(plan, ct);
         IReadOnlyList<string> gaps = await revival.FindGapsAsync(plan, ct);
+        result.Gaps = gaps;
         await volumes.RemoveSeedsAsync(plan, ct);
         await _cluster.ChangeRestoreAsync(static _ => null, ct);
         string outcome =

@@ -59,9 +59,7 @@ internal sealed class BackupRun(
             );
         }
 
-        await context.Output.WriteLineAsync(
-            $"Backup {_id} is complete{(omissions.Count > 0 ? ", except for what is left out" : "")}"
-        );
+        await context.Output.WriteLineAsync(new BackupCompletion(_id, HasOmissions: omissions.Count > 0).ToLine());
         await ExpireAsync(ct);
     }
 

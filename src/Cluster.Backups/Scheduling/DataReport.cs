@@ -38,10 +38,9 @@ internal static class DataReport
         await PrintOmissionsAsync(context.Output, scope.FindOmissions(state.Data), state.Nodes, state.Mounted);
     }
 
-    /// <summary>Prints what the next backup would leave out. Unlike a backup itself, that needs no administrator.</summary>
-    public static async Task PrintOmissionsAsync(
+    /// <summary>Returns what the next backup would leave out. Unlike a backup itself, that needs no administrator.</summary>
+    public static async Task<LeftOutData> ReadLeftOutAsync(
         DaemonConnection daemon,
-        TextWriter output,
         BackupScope scope,
         CancellationToken ct
     )
@@ -64,8 +63,7 @@ internal static class DataReport
             claims: [],
             await daemon.ListTasksAsync("", "", ct)
         );
-        await PrintOmissionsAsync(
-            output,
+        return LeftOutData.Of(
             scope.FindOmissions(data),
             nodes,
             new ServiceVolumeNames(services.Where(DataInventory.MayHaveData))
@@ -79,14 +77,9 @@ internal static class DataReport
         ServiceVolumeNames mounted
     )
     {
-        IEnumerable<string?> lines =
-        [
-            .. omissions.Select(static one => one.ToString()),
-            BackupScope.DescribeUnmounted(nodes, mounted),
-        ];
-        foreach (string line in lines.OfType<string>())
+        foreach (string line in LeftOutData.Of(omissions, nodes, mounted).Lines)
         {
-            await output.WriteLineAsync($"{"Left out:", -14}{line}");
+            await output.WriteLineAsync(line);
         }
     }
 

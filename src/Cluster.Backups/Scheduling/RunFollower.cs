@@ -13,6 +13,12 @@ internal sealed class RunFollower(DaemonConnection daemon, CliContext context, s
 
     private string _told = "";
 
+    /// <summary>Also gets each line of the run's standard output.</summary>
+    public Action<string>? OnOutput { get; init; }
+
+    /// <summary>Gets the job and the followed run when that has ended, with or without success.</summary>
+    public Action<ServiceRecord, JobRun>? OnEnd { get; init; }
+
     public async Task WaitUntilIdleAsync(ServiceRecord job, CancellationToken ct)
     {
         // A new run would stop the active one, which may be almost done.
@@ -32,13 +38,18 @@ internal sealed class RunFollower(DaemonConnection daemon, CliContext context, s
             await Task.Delay(PollPeriod, context.Time, ct);
         }
 
-        RunOutput output = new(daemon, context, task);
+        RunOutput output = new(daemon, context, task) { OnOutput = OnOutput };
         if (task.Status.State != TaskState.Rejected)
         {
             await output.FollowAsync(ct);
         }
 
-        JobRun? run = await WaitForEndAsync(job, ct);
+        (ServiceRecord ended, JobRun? run) = await WaitForEndAsync(job, ct);
+        if (run is not null)
+        {
+            OnEnd?.Invoke(ended, run);
+        }
+
         await output.CatchUpAsync(ct);
         if (run?.State != JobRunState.Completed)
         {
@@ -74,7 +85,7 @@ internal sealed class RunFollower(DaemonConnection daemon, CliContext context, s
             await Outages.RetryAsync(() => daemon.GetServiceAsync(job.Id.ToString(), ct), daemon.Clock, ct)
         ).Service.ToModel();
 
-    private async Task<JobRun?> WaitForEndAsync(ServiceRecord job, CancellationToken ct)
+    private async Task<(ServiceRecord Job, JobRun? Run)> WaitForEndAsync(ServiceRecord job, CancellationToken ct)
     {
         while (true)
         {
@@ -82,7 +93,7 @@ internal sealed class RunFollower(DaemonConnection daemon, CliContext context, s
             JobRun? run = now.Job?.Runs.FirstOrDefault(one => one.Run == job.Job?.Run);
             if (run?.State != JobRunState.Running)
             {
-                return run;
+                return (now, run);
             }
 
             await FindTaskAsync(job, ct);

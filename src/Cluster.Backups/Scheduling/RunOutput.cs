@@ -19,6 +19,9 @@ internal sealed class RunOutput(DaemonConnection daemon, CliContext context, Tas
     /// <summary>The task's error message, which is not printed.</summary>
     public string? Error { get; private set; }
 
+    /// <summary>Also gets each line of standard output.</summary>
+    public Action<string>? OnOutput { get; init; }
+
     /// <summary>Returns when the task has ended, or the connection is lost.</summary>
     public async Task FollowAsync(CancellationToken ct)
     {
@@ -64,6 +67,7 @@ internal sealed class RunOutput(DaemonConnection daemon, CliContext context, Tas
             {
                 _outputLines = outputRead;
                 context.Output.WriteLine(line);
+                OnOutput?.Invoke(line);
             }
         }
 

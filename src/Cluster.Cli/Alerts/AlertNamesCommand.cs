@@ -1,8 +1,6 @@
-using Cluster.Api.V1;
-
 namespace Cluster.Cli.Alerts;
 
-/// <summary><c>alert test</c>, <c>rm</c>, <c>resume</c> and <c>unsilence</c>, which do one thing for each of their arguments.</summary>
+/// <summary><c>alert rm</c>, <c>resume</c> and <c>unsilence</c>, which do one thing for each of their arguments.</summary>
 internal sealed class AlertNamesCommand : CliCommand
 {
     private readonly Argument<string[]> _names;
@@ -17,15 +15,6 @@ internal sealed class AlertNamesCommand : CliCommand
 
     /// <summary>Returns the line to print.</summary>
     private delegate Task<string> Step(DaemonConnection daemon, string name, CancellationToken ct);
-
-    public static Command Test(CliContext context) =>
-        new AlertNamesCommand(
-            context,
-            "test",
-            "Send a test message from the leader, and print the receiver's response",
-            Receivers(),
-            TestAsync
-        );
 
     public static Command Remove(CliContext context) =>
         new AlertNamesCommand(
@@ -75,16 +64,6 @@ internal sealed class AlertNamesCommand : CliCommand
             async name => await Output.WriteLineAsync(await _step(daemon, name, ct)),
             ct
         );
-
-    private static async Task<string> TestAsync(DaemonConnection daemon, string name, CancellationToken ct)
-    {
-        TestReceiverResponse result = await daemon.Alerts.TestAsync(name, ct);
-        await daemon.WarnAsync(result.Warnings);
-        string response = result.Response.Length > 0 ? $" ({result.Response})" : "";
-        return result.Error.Length == 0
-            ? $"{name}: delivered{response}"
-            : throw new CliException($"{name}: {result.Error}{response}");
-    }
 
     private static Argument<string[]> Receivers() => Names("RECEIVER", "Receiver name");
 

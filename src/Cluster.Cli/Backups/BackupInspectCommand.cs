@@ -14,6 +14,8 @@ internal sealed class BackupInspectCommand : BackupReadCommand
         : base(context, "inspect", "Check a backup and show which cluster it belongs to") =>
         _format = Text("--format", "json, or a TEMPLATE such as '{{.Cluster}} {{.Taken}}'", "-f");
 
+    public static ClusterTime TakenAt(SnapshotHeader header) => new(header.TakenTicks > 0 ? header.TakenTicks : header.ClusterTimeTicks);
+
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         BackupFile backup = await OpenAsync(flags, ct);
@@ -21,7 +23,7 @@ internal sealed class BackupInspectCommand : BackupReadCommand
         JsonObject json = new()
         {
             ["Cluster"] = header.ClusterId,
-            ["Taken"] = HumanText.Rfc3339(new ClusterTime(header.TakenTicks > 0 ? header.TakenTicks : header.ClusterTimeTicks)),
+            ["Taken"] = HumanText.Rfc3339(TakenAt(header)),
             ["Version"] = header.Version,
             ["Incarnation"] = header.Incarnation,
             ["Rows"] = header.Rows,

@@ -12,6 +12,7 @@ namespace Cluster.Cli.Backups;
 /// </summary>
 internal sealed class BackupRestoreCommand : BackupReadCommand
 {
+    private readonly RestoreResult _result = new();
     private readonly RestoreFlags _repository = new();
     private readonly Option<string> _name;
     private readonly Option<string> _advertise;
@@ -32,6 +33,7 @@ internal sealed class BackupRestoreCommand : BackupReadCommand
         _dataPath = Text("--data-path-addr", NodeInitCommand.DataPathHelp);
         _revoke = Switch("--revoke-identities", RestoredIdentities.FlagHelp);
         foreach (Option option in _repository.Options) Add(option);
+        FormatsResult("{{.ID}} {{json .Volumes}}", () => RestoreJson.Of(_result));
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -49,13 +51,15 @@ internal sealed class BackupRestoreCommand : BackupReadCommand
             if (NamesFile(flags))
                 throw new CliException($"--from takes {Credential.Password.Flag}, but no FILE, --age-key-file or {PassphraseInput.Flag}");
             using LocalRepository repository = new(Context, options.Address, options.Address, options.Credentials);
-            await new ClusterRestore(daemon, Context, options with { RevokesIdentities = revokes }, repository).RunAsync(ct);
+            await new ClusterRestore(daemon, Context, options with { RevokesIdentities = revokes }, repository, _result).RunAsync(ct);
             if (!options.IsDryRun) await Alerts.PausedReceivers.WarnAfterRestoreAsync(daemon, Context.Error, ct);
             return;
         }
 
         BackupFile backup = await OpenAsync(flags, ct);
-        backup.Check(ct);
+        Api.Storage.SnapshotHeader header = backup.Check(ct);
+        _result.ClusterId = header.ClusterId;
+        _result.TakenAt = BackupInspectCommand.TakenAt(header);
         settings.RevokeIdentities = await RestoredIdentities.DecideAsync(Context, revokes, ct);
         await using Stream content = backup.OpenContent();
         string address = await StateUpload.SendAsync(daemon, settings, content, Context, ct);

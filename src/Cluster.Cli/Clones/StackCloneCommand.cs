@@ -10,6 +10,7 @@ namespace Cluster.Cli.Clones;
 /// <summary><c>stack clone</c>: asks the leader for a clone, and waits for it.</summary>
 internal sealed class StackCloneCommand : CliCommand
 {
+    private readonly CloneResult _result = new();
     private readonly CloneFileFlags _file;
     private readonly Option<string[]> _routes;
     private readonly Option<string> _ttl;
@@ -47,6 +48,7 @@ internal sealed class StackCloneCommand : CliCommand
         _detach = Switch("--detach", "Do not wait until the services are running", "-d");
         Add(_timeout);
         _quiet = Switch("--quiet", "Suppress progress output", "-q");
+        FormatsResult("{{.Outcome}} {{json .Routes}}", _result.ToJson);
         _source = One("STACK", "Stack name, id or id prefix");
         _name = One("CLONE", "Name of the new stack");
     }
@@ -54,16 +56,22 @@ internal sealed class StackCloneCommand : CliCommand
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         CreateCloneRequest request = ReadRequest(flags);
+        _result.Name = request.Name;
         ComposeResult? file = _file.Read(flags, request.Name);
         request.Changed = file?.Stack!.ToProto();
         request.Source = (await daemon.GetStackAsync(flags.GetRequiredValue(_source), ct)).Name;
+        _result.Source = request.Source;
 
         // Builds take minutes: a clone that the managers would refuse is refused before them.
-        PendingClone plan = await PendingClone.CreateAsync(daemon, new(request) { DryRun = true }, ct);
-        await WriteNotesAsync(plan);
+        _result.Take(await PendingClone.CreateAsync(daemon, new(request) { DryRun = true }, ct));
+        foreach (string note in _result.Notes)
+        {
+            await Context.Error.WriteLineAsync($"note: {note}");
+        }
+
         if (flags.GetValue(_dryRun))
         {
-            await WriteMembersAsync("would create", plan);
+            await WriteMembersAsync("would create");
             return;
         }
 
@@ -73,17 +81,20 @@ internal sealed class StackCloneCommand : CliCommand
         }
 
         Stack stack = (await PendingClone.CreateAsync(daemon, request, ct)).Stack;
-        await WriteMembersAsync("created", plan);
+        _result.Begin(stack);
+        _result.ExpiresAt = new(stack.CloneInfo.ExpiresAtTicks);
+        await WriteMembersAsync("created");
         string end =
             request.TtlTicks == 0
                 ? $"'cluster stack rm {stack.Name}' removes it"
-                : $"it expires at {HumanText.Minute(new(stack.CloneInfo.ExpiresAtTicks))}";
+                : $"it expires at {HumanText.Minute(_result.ExpiresAt)}";
         await Output.WriteLineAsync($"stack {stack.Name} is a clone of {request.Source}; {end}");
         await Output.FlushAsync(ct);
         if (!flags.GetValue(_detach))
         {
             ReleaseWaiter waiter = new(daemon, Context, flags.GetValue(_quiet))
             {
+                Result = _result,
                 Advise = () => Task.FromResult<string?>($"the clone stays for inspection, and {end}"),
             };
             await waiter.WaitAsync(stack, flags.GetValue(_timeout), ct);
@@ -118,29 +129,9 @@ internal sealed class StackCloneCommand : CliCommand
             },
         };
 
-    private async Task WriteNotesAsync(PendingClone plan)
+    private async Task WriteMembersAsync(string verb)
     {
-        List<string> notes = [.. plan.Notes];
-        if (!plan.Stack.CloneInfo.Allowances.Outbound)
-        {
-            notes.Insert(0, $"{plan.Stack.Name}: no outbound access");
-        }
-
-        foreach (string note in notes)
-        {
-            await Context.Error.WriteLineAsync($"note: {note}");
-        }
-    }
-
-    private async Task WriteMembersAsync(string verb, PendingClone plan)
-    {
-        IEnumerable<string> members =
-        [
-            .. plan.Volumes.Select(volume => $"volume {plan.NameOf(volume.Name)} from {volume.Name} on {volume.Node}"),
-            .. plan.Services.Select(static service => $"service {service}"),
-            .. plan.Stack.CloneInfo.Routes.Select(static own => $"route {own.Route.Host}{own.Route.Path}"),
-        ];
-        foreach (string member in members)
+        foreach (string member in _result.Members)
         {
             await Output.WriteLineAsync($"{verb} {member}");
         }

@@ -12,10 +12,13 @@ internal abstract class CliCommand : Command
     private const int Interrupted = 130;
 
     private DaemonConnection? _daemon;
+    private Option<string>? _reportFormat;
+    private Func<JsonObject>? _describeResult;
 
     protected CliCommand(CliContext context, string name, string description, params string[] aliases) : base(name, description)
     {
         Context = context;
+        Report = new(context.Output, format: null);
         foreach (string alias in aliases) Aliases.Add(alias);
         SetAction(InvokeAsync);
     }
@@ -26,7 +29,10 @@ internal abstract class CliCommand : Command
     /// <summary>Whether the command stops jobs or deletes credentials after Ctrl-C, which takes a busy machine seconds.</summary>
     public bool CleansUp { get; protected init; }
 
-    protected CliContext Context { get; }
+    /// <summary>While <see cref="Report"/> has standard output, all that is printed here goes to standard error.</summary>
+    protected CliContext Context { get; private set; }
+
+    protected ReportWriter Report { get; private set; }
 
     /// <summary>Set to 1 if one of several operations failed.</summary>
     protected int ExitCode { get; set; }
@@ -60,6 +66,19 @@ internal abstract class CliCommand : Command
     {
         Add(option);
         return option;
+    }
+
+    /// <summary>Declares <c>--format</c> for a command that prints through <see cref="Report"/>.</summary>
+    /// <param name="example">A template.</param>
+    protected void FormatsReport(string example, params string[] aliases) =>
+        _reportFormat = Text("--format", $"json, or a TEMPLATE such as '{example}'", aliases);
+
+    /// <summary>Declares <c>--format</c> for a command that changes something. Its result is printed when it ends.</summary>
+    /// <param name="describe">Returns the result so far, always with the same keys.</param>
+    protected void FormatsResult(string example, Func<JsonObject> describe)
+    {
+        FormatsReport(example);
+        _describeResult = describe;
     }
 
     /// <summary>Declares flags of the equivalent Swarm command that this version rejects.</summary>
@@ -135,13 +154,15 @@ internal abstract class CliCommand : Command
         try
         {
             foreach (string note in UnsupportedFlag.NotesOf(flags)) await Context.Error.WriteLineAsync(note);
-            _daemon = ConnectionChoice.Open(flags, Context);
-            await RunAsync(flags, _daemon, ct);
-            await Output.FlushAsync(CancellationToken.None);
+            if (_reportFormat is not null) Report = new(Output, flags.GetValue(_reportFormat));
+            if (Report.IsRequested) Context = Context.WithOutputOnError();
+            await (_describeResult is null ? ConnectAndRunAsync() : Report.WriteResultAsync(ConnectAndRunAsync, _describeResult, IsDryRun(flags)));
+            await Report.FlushAsync();
             return ExitCode;
         }
         catch (Exception e) when (ErrorText.Describe(e) is { } error)
         {
+            await Report.FlushAsync();
             int exitCode = Fail(await NotAContainerHint.ExplainAsync(_daemon, Name, error, ct), (e as CliException)?.ExitCode ?? FailureCode);
             return ct.IsCancellationRequested ? Interrupted : exitCode;
         }
@@ -149,7 +170,15 @@ internal abstract class CliCommand : Command
         {
             _daemon?.Dispose();
         }
+
+        Task ConnectAndRunAsync()
+        {
+            _daemon = ConnectionChoice.Open(flags, Context);
+            return RunAsync(flags, _daemon, ct);
+        }
     }
+
+    private bool IsDryRun(ParseResult flags) => Options.OfType<Option<bool>>().Any(flag => flag.Name == "--dry-run" && flags.GetValue(flag));
 
     private int Fail(string message, int exitCode)
     {

@@ -124,7 +124,7 @@ internal sealed class CliRoot(CliContext context, string? typedWord)
             [new RegistryLoginCommand(context), new RegistryLogoutCommand(context), new RegistryListCommand(context)]),
         Noun("alert", "Send problems to a webhook, Slack, ntfy or a mail server, and silence them", () =>
         [
-            new AlertAddCommand(context), new AlertListCommand(context), AlertNamesCommand.Test(context), new AlertSilenceCommand(context),
+            new AlertAddCommand(context), new AlertListCommand(context), new AlertTestCommand(context), new AlertSilenceCommand(context),
             AlertNamesCommand.Unsilence(context), AlertNamesCommand.Resume(context), AlertNamesCommand.Remove(context),
         ]),
         Noun("backup", "Back up and restore the cluster", () =>

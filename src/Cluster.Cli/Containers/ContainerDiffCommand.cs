@@ -9,8 +9,11 @@ internal sealed class ContainerDiffCommand : CliCommand
     private readonly Argument<string> _container;
 
     public ContainerDiffCommand(CliContext context)
-        : base(context, "diff", "Show which files a container on this machine has added (A), changed (C) and deleted (D)") =>
+        : base(context, "diff", "Show which files a container on this machine has added (A), changed (C) and deleted (D)")
+    {
+        FormatsReport("{{.Action}} {{.Path}}");
         _container = One(ContainerText.Argument, ContainerText.Form);
+    }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
@@ -19,13 +22,16 @@ internal sealed class ContainerDiffCommand : CliCommand
             daemon.Containers.CompareContainerFiles(request, cancellationToken: ct);
         await foreach (CompareContainerFilesResponse some in changes.ResponseStream.ReadAllAsync(ct))
             foreach (FileChange change in some.Changes)
-                await Output.WriteLineAsync($"{LetterOf(change.Kind)} {Visible.Value(change.Path)}");
+                await WriteAsync(ActionOf(change.Kind), change.Path);
     }
 
-    private static char LetterOf(FileChangeKind kind) => kind switch
+    private Task WriteAsync(string action, string path) =>
+        Report.WriteAsync(new() { ["Action"] = action, ["Path"] = path }, $"{char.ToUpperInvariant(action[0])} {Visible.Value(path)}");
+
+    private static string ActionOf(FileChangeKind kind) => kind switch
     {
-        FileChangeKind.Added => 'A',
-        FileChangeKind.Removed => 'D',
-        _ => 'C',
+        FileChangeKind.Added => "added",
+        FileChangeKind.Removed => "deleted",
+        _ => "changed",
     };
 }

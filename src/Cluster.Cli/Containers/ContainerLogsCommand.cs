@@ -24,13 +24,14 @@ internal sealed class ContainerLogsCommand : CliCommand
         _until = Text("--until", "Show logs before this time, in the same formats as --since");
         _timestamps = Switch("--timestamps", "Show timestamps", "-t");
         _details = Switch("--details", "Show the labels and variables selected by --log-opt labels=... and env=...");
+        FormatsReport("{{.Time}} {{.Message}}");
         _container = One(ContainerText.OrService, ContainerText.OrServiceForm);
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         string name = flags.GetRequiredValue(_container);
-        LogText text = new(Context, flags.GetValue(_timestamps), flags.GetValue(_details));
+        LogText text = new(Context, Report, flags.GetValue(_timestamps), flags.GetValue(_details));
         if (await ExecTarget.IsOfClusterAsync(daemon, name, ct))
         {
             SubscribeLogsRequest ofService = new()
@@ -55,15 +56,16 @@ internal sealed class ContainerLogsCommand : CliCommand
         await PrintAsync(ending => PrintAsync(daemon, request, text, ending), isEndless: request.Follow, ct);
     }
 
-    private async Task PrintAsync(DaemonConnection daemon, ReadContainerLogsRequest request, LogText text, CancellationToken ct)
+    private static async Task PrintAsync(DaemonConnection daemon, ReadContainerLogsRequest request, LogText text, CancellationToken ct)
     {
+        LogOrigin origin = new() { Container = request.Container };
         using AsyncServerStreamingCall<LogBatch> reading = daemon.Containers.ReadContainerLogs(request, cancellationToken: ct);
         try
         {
             await foreach (LogBatch batch in reading.ResponseStream.ReadAllAsync(ct))
             {
-                foreach (LogLine line in batch.Lines) await text.WriteAsync(line, prefix: "");
-                await Output.FlushAsync(ct);
+                foreach (LogLine line in batch.Lines) await text.WriteAsync(line, origin);
+                await text.FlushAsync();
             }
         }
         catch (RpcException e) when (e.StatusCode == StatusCode.Unavailable)

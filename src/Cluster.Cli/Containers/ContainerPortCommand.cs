@@ -14,6 +14,7 @@ internal sealed class ContainerPortCommand : CliCommand
     public ContainerPortCommand(CliContext context)
         : base(context, "port", "List the port mappings of a container on this machine")
     {
+        FormatsReport("{{.PublishedPort}}");
         _container = One(ContainerText.Argument, ContainerText.Form);
         _port = Added(new Argument<string?>("PORT")
         {
@@ -27,17 +28,27 @@ internal sealed class ContainerPortCommand : CliCommand
         IEnumerable<LocalPort> open = container.Status.State == LocalContainerState.Running ? container.Spec.Ports : [];
         if (flags.GetValue(_port) is not { } text)
         {
-            foreach (LocalPort port in open) await Output.WriteLineAsync($"{NameOf(port)} -> {AddressOf(port)}");
+            foreach (LocalPort port in open) await Report.WriteAsync(ToJson(port), $"{NameOf(port)} -> {AddressOf(port)}");
             return;
         }
 
         string wanted = text.Contains('/', StringComparison.Ordinal) ? text.ToLowerInvariant() : text + "/tcp";
         LocalPort[] found = [.. open.Where(port => NameOf(port) == wanted)];
         if (found.Length == 0) throw new CliException($"no port {wanted} of {container.Spec.Name} is published");
-        foreach (LocalPort port in found) await Output.WriteLineAsync(AddressOf(port));
+        foreach (LocalPort port in found) await Report.WriteAsync(ToJson(port), AddressOf(port));
     }
 
-    private static string NameOf(LocalPort port) => $"{port.TargetPort}/{PortSyntax.Name(port.Protocol.ToModel("protocol"))}";
+    private static JsonObject ToJson(LocalPort port) => new()
+    {
+        ["TargetPort"] = port.TargetPort,
+        ["Protocol"] = ProtocolOf(port),
+        ["Address"] = LocalContainerText.AddressOf(port),
+        ["PublishedPort"] = port.PublishedPort,
+    };
+
+    private static string NameOf(LocalPort port) => $"{port.TargetPort}/{ProtocolOf(port)}";
+
+    private static string ProtocolOf(LocalPort port) => PortSyntax.Name(port.Protocol.ToModel("protocol"));
 
     private static string AddressOf(LocalPort port) => $"{LocalContainerText.AddressOf(port)}:{port.PublishedPort}";
 }

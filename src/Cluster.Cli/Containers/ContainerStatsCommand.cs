@@ -1,6 +1,6 @@
 using Cluster.Api.V1;
 using Cluster.Cli.Live;
-using Cluster.Client.Tasks;
+using Cluster.Cli.Tasks;
 
 namespace Cluster.Cli.Containers;
 
@@ -44,7 +44,10 @@ internal sealed class ContainerStatsCommand : CliCommand
             ReadContainerUsageResponse response = await daemon.CallAsync(
                 () => daemon.Containers.ReadContainerUsageAsync(request, daemon.Soon(ending)));
             return [new NodeUsage { Tasks = { response.Usages.Where(usage => wanted.Count == 0 || wanted.Contains(usage.TaskId)) } }];
-        });
+        })
+        {
+            Redraws = flags.GetValue(_format) != "json",
+        };
         Dictionary<string, string> names = [];
         await PrintAsync(ending => view.ShowAsync(flags.GetValue(_noStream), async (look, picture) =>
         {
@@ -72,17 +75,15 @@ internal sealed class ContainerTopCommand : CliCommand
     private readonly Argument<string> _container;
 
     public ContainerTopCommand(CliContext context)
-        : base(context, "top", "Show the processes in a container on this machine, or of a cluster task") =>
-        _container = One(ContainerText.OrTask, ContainerText.OrTaskForm);
-
-    protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct) =>
-        ExitCode = await ShowAsync(Context, daemon, flags.GetRequiredValue(_container), ct);
-
-    /// <returns>The exit code.</returns>
-    public static async Task<int> ShowAsync(CliContext context, DaemonConnection daemon, string container, CancellationToken ct)
+        : base(context, "top", "Show the processes in a container on this machine, or of a cluster task")
     {
-        ExecTarget place = await ExecTarget.FindAsync(daemon, container, ct);
-        ExecStart start = new() { TaskId = place.Id, ListProcesses = true };
-        return await ExecCall.RunAsync(context, daemon, place.IsLocal, start, static _ => { }, ct);
+        FormatsReport(ProcessList.Example);
+        _container = One(ContainerText.OrTask, ContainerText.OrTaskForm);
+    }
+
+    protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
+    {
+        ExecTarget target = await ExecTarget.FindAsync(daemon, flags.GetRequiredValue(_container), ct);
+        ExitCode = await ProcessList.WriteAsync(Context, Report, daemon, target, ct);
     }
 }

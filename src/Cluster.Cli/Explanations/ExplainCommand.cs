@@ -21,7 +21,6 @@ internal sealed class ExplainCommand : CliCommand
 {
     private readonly Option<bool> _nodes;
     private readonly Option<string[]> _without;
-    private readonly Option<string> _format;
     private readonly Argument<string> _name;
 
     public ExplainCommand(CliContext context)
@@ -29,7 +28,7 @@ internal sealed class ExplainCommand : CliCommand
     {
         _nodes = Switch("--nodes", "Also print a line for each node");
         _without = Texts("--without", "Predict what the failure of this NODE would do, and change nothing; exits with 2 for an outage");
-        _format = Text("--format", "With --without: json, or a TEMPLATE such as '{{.Outage}}'", "-f");
+        FormatsReport("{{json .Services}}", "-f");
         _name = One("SERVICE", "A service, task or stack: a name such as web or web.2, an id or an id prefix; optional with --without");
         _name.Arity = ArgumentArity.ZeroOrOne;
     }
@@ -42,22 +41,25 @@ internal sealed class ExplainCommand : CliCommand
             return;
         }
 
-        if (flags.GetValue(_format) is not null) throw new CliException("--format requires --without");
         string name = flags.GetValue(_name) ?? throw new CliException("name a SERVICE, task or stack, or use --without NODE");
         if (await StackExplanation.FindAsync(daemon, name, ct) is not { } stack)
         {
             ServiceRecord named = (await FindAsync(daemon, name, ct)).ToModel();
-            await ExplainAsync(named, await ExplainedProblems.ReadAsync(daemon, ct), flags, daemon, isAlone: true, ct);
+            ServiceExplanation alone = await ExplainAsync(named, await ExplainedProblems.ReadAsync(daemon, ct), flags, daemon, isAlone: true, ct);
+            await Report.WriteAsync(ExplanationJson.Of(stack: null, [alone]));
             return;
         }
 
-        foreach (string line in StackExplanation.Describe(stack)) await Output.WriteLineAsync(line);
+        foreach (string line in StackExplanation.Describe(stack)) await Report.Text.WriteLineAsync(line);
         ExplainedProblems problems = await ExplainedProblems.ReadAsync(daemon, ct);
-        foreach (string line in problems.OfStack(stack.Name)) await Output.WriteLineAsync("  " + line);
-        foreach (string line in Git.GitText.Explain(stack)) await Output.WriteLineAsync("  " + line);
+        Explanation ofStack = new(Report.Text);
+        await ofStack.AddAsync(problems, problems.OfStack(stack.Name));
+        await ofStack.AddAsync("git", Git.GitText.Explain(stack));
+        List<ServiceExplanation> explained = [];
         IEnumerable<Service> services = (await daemon.ListStackServicesAsync(stack, ct)).Select(static row => row.Service);
         foreach (Service service in services.OrderBy(static service => service.Spec.Name, StringComparer.Ordinal))
-            await ExplainAsync(service.ToModel(), problems, flags, daemon, isAlone: false, ct);
+            explained.Add(await ExplainAsync(service.ToModel(), problems, flags, daemon, isAlone: false, ct));
+        await Report.WriteAsync(ExplanationJson.Of(ExplanationJson.Of(stack, ofStack), explained));
     }
 
     private async Task ForecastAsync(string[] nodes, ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -70,41 +72,39 @@ internal sealed class ExplainCommand : CliCommand
             else request.Service = (await FindAsync(daemon, name, ct)).Id;
         }
 
-        ExitCode = await NodeFailures.ForecastReport.WriteAsync(daemon, request, flags.GetValue(_format), Output, ct);
+        ExitCode = await NodeFailures.ForecastReport.WriteAsync(daemon, request, Report, ct);
     }
 
     /// <param name="isAlone">Whether the user named this service, and so also wants to know where more tasks would fit.</param>
-    private async Task ExplainAsync(
+    private async Task<ServiceExplanation> ExplainAsync(
         ServiceRecord service, ExplainedProblems problems, ParseResult flags, DaemonConnection daemon, bool isAlone, CancellationToken ct)
     {
         List<TaskRecord> tasks = await daemon.ListTasksAsync(service.Id.ToString(), "", ct);
         Model.Health.ServiceHealth health = (await daemon.ReadNodesAsync(ct)).Judge(service, tasks);
-        await Output.WriteLineAsync(Summary(health));
-        foreach (string line in MemberText.Explain(health, tasks)) await Output.WriteLineAsync("  " + line);
-        foreach (string line in problems.OfService(service.Id.ToString())) await Output.WriteLineAsync("  " + line);
-        foreach (string line in isAlone ? problems.OfRoutes(service.Spec.Name) : []) await Output.WriteLineAsync("  " + line);
-        foreach (string line in isAlone ? await Git.GitText.ExplainAsync(daemon, service.Spec, ct) : []) await Output.WriteLineAsync("  " + line);
-        foreach (string line in ScheduledJobText.Explain(service, Context.Time)) await Output.WriteLineAsync("  " + line);
-        foreach (string line in await GateText.TellAsync(daemon, service, ct)) await Output.WriteLineAsync("  " + line);
-        foreach (string line in RequestHealthText.Explain(service)) await Output.WriteLineAsync("  " + line);
-        foreach (string line in await PausedUpdate.TellAsync(daemon, service, ct)) await Output.WriteLineAsync("  " + line);
-        foreach (string line in TrialText.Explain(service, Context.Time)) await Output.WriteLineAsync("  " + line);
+        ServiceExplanation found = new(Report.Text, health);
+        await Report.Text.WriteLineAsync(
+            string.Create(CultureInfo.InvariantCulture, $"service {service.Spec.Name}: {health.Running} of {found.Wanted} tasks running"));
+        await found.AddAsync("members", MemberText.Explain(health, tasks));
+        await found.AddAsync(problems, problems.OfService(service.Id.ToString()));
+        await found.AddAsync(problems, isAlone ? problems.OfRoutes(service.Spec.Name) : []);
+        await found.AddAsync("git", isAlone ? await Git.GitText.ExplainAsync(daemon, service.Spec, ct) : []);
+        await found.AddAsync("schedule", ScheduledJobText.Explain(service, Context.Time));
+        await found.AddAsync("dependencies", await GateText.TellAsync(daemon, service, ct));
+        await found.AddAsync("requests", RequestHealthText.Explain(service));
+        await found.AddAsync("update", await PausedUpdate.TellAsync(daemon, service, ct));
+        await found.AddAsync("strategy", TrialText.Explain(service, Context.Time));
         IReadOnlyList<TaskDiagnosis> troubles = TaskDiagnosis.Of(service, tasks, ClusterTime.FromUtc(Context.Time.GetUtcNow()));
-        foreach (string line in await RolledBackUpdate.TellAsync(daemon, service, tasks, troubles, Context.Time, ct))
-            await Output.WriteLineAsync("  " + line);
-        foreach (string line in await ScalingReport.TellAsync(daemon, service, Context.Time, ct))
-            await Output.WriteLineAsync("  " + line);
-        foreach (string port in (await ClosedPorts.ReadAsync(daemon, [service], ct)).Describe(service)) await Output.WriteLineAsync("  " + port);
-        foreach (string line in await VolumeMoves.DescribeAsync(daemon, service, now: null, ct))
-            await Output.WriteLineAsync("  " + line);
-        foreach (string line in await Images.ImageCopyReport.DescribeAsync(daemon, service.Spec, ct)) await Output.WriteLineAsync("  " + line);
-        foreach (string line in await PlatformText.DescribeBuiltAsync(daemon, [service.Spec], areBuilt: false, ct))
-            await Output.WriteLineAsync("  " + line);
-        await WriteAsync(daemon, troubles, ct);
-        foreach (string line in await PlatformText.ExplainAsync(daemon, service.Spec, troubles, ct)) await Output.WriteLineAsync("  " + line);
+        await found.AddAsync("rollback", await RolledBackUpdate.TellAsync(daemon, service, tasks, troubles, Context.Time, ct));
+        await found.AddAsync("scaling", await ScalingReport.TellAsync(daemon, service, Context.Time, ct));
+        await found.AddAsync("ports", (await ClosedPorts.ReadAsync(daemon, [service], ct)).Describe(service));
+        await found.AddAsync("volumes", await VolumeMoves.DescribeAsync(daemon, service, now: null, ct));
+        await found.AddAsync("images", await Images.ImageCopyReport.DescribeAsync(daemon, service.Spec, ct));
+        await found.AddAsync("platforms", await PlatformText.DescribeBuiltAsync(daemon, [service.Spec], areBuilt: false, ct));
+        await AddTroublesAsync(found, daemon, troubles, ct);
+        await found.AddAsync("platforms", await PlatformText.ExplainAsync(daemon, service.Spec, troubles, ct));
 
         // Placement reasons do not explain a task that has a node and fails there.
-        if (!flags.GetValue(_nodes) && (troubles.Count > 0 || !isAlone) && !troubles.Any(static trouble => trouble.WaitsForNode)) return;
+        if (!flags.GetValue(_nodes) && (troubles.Count > 0 || !isAlone) && !troubles.Any(static trouble => trouble.WaitsForNode)) return found;
         ExplainPlacementRequest request = new() { Service = service.Id.ToString() };
         ExplainPlacementResponse placement = await daemon.CallAsync(() => daemon.Control.ExplainPlacementAsync(request, daemon.Soon(ct)));
         NodeFit[] fitting = [.. placement.Nodes.Where(static node => node.Obstacles.Count == 0)];
@@ -112,16 +112,19 @@ internal sealed class ExplainCommand : CliCommand
         ListVolumeClaimsRequest volumes = new() { Service = service.Spec.Name };
         IReadOnlyList<Api.V1.VolumeClaim> claims =
             [.. (await WaitingServices.ListAsync(daemon, volumes, ct)).Where(static one => one.IsServiceThere)];
+        found.Nodes = placement.Nodes;
+        found.Claims = claims;
 
         // Tasks with data stay with their data, so the list of nodes applies to additional replicas.
         bool isForMore = claims.Any(static claim => claim.Node.Length > 0) && !troubles.Any(static trouble => trouble.WaitsForNode);
         if (isForMore) await WriteAsync(claims.Select(VolumeText.Of));
         string count = Count(fitting.Length, placement.Nodes.Count);
-        await Output.WriteLineAsync(
+        await Report.Text.WriteLineAsync(
             isForMore ? $"if you scale up, {count} can run it{names}" : $"{count} can run one more task{names}");
         if (fitting.Length < placement.Nodes.Count) await WriteAsync(FiltersOf(placement));
         if (flags.GetValue(_nodes)) await WriteAsync(NodesOf(placement));
         if (!isForMore) await WriteAsync(claims.Select(VolumeText.Of));
+        return found;
     }
 
     private static async Task<Service> FindAsync(DaemonConnection daemon, string name, CancellationToken ct)
@@ -149,22 +152,17 @@ internal sealed class ExplainCommand : CliCommand
         }
     }
 
-    private static string Summary(Model.Health.ServiceHealth health)
-    {
-        // A job's finished slots want no task.
-        int wanted = health.Service.Job is null ? health.Wanted : health.Slots.Count(static slot => !slot.Current.IsOver);
-        return string.Create(CultureInfo.InvariantCulture, $"service {health.Service.Spec.Name}: {health.Running} of {wanted} tasks running");
-    }
-
     /// <summary>Among tasks with the same problem, only the first is shown with its output.</summary>
-    private async Task WriteAsync(DaemonConnection daemon, IReadOnlyList<TaskDiagnosis> troubles, CancellationToken ct)
+    private async Task AddTroublesAsync(
+        ServiceExplanation found, DaemonConnection daemon, IReadOnlyList<TaskDiagnosis> troubles, CancellationToken ct)
     {
         TroubleReport report = new(daemon, Context.Time);
         HashSet<string> told = [];
         foreach (TaskDiagnosis trouble in troubles)
         {
-            IReadOnlyList<string> lines = await report.TellAsync(trouble, withOutput: told.Add(trouble.Reason), ct);
-            foreach (string line in lines) await Output.WriteLineAsync("  " + line);
+            TaskTrouble read = await report.ReadAsync(trouble, withOutput: told.Add(trouble.Reason), ct);
+            found.Troubles.Add(read);
+            await found.PrintAsync(report.Tell(read));
         }
     }
 
@@ -197,7 +195,7 @@ internal sealed class ExplainCommand : CliCommand
 
     private async Task WriteAsync(IEnumerable<string> lines)
     {
-        foreach (string line in TextTable.Align(lines)) await Output.WriteLineAsync(line);
+        foreach (string line in TextTable.Align(lines)) await Report.Text.WriteLineAsync(line);
     }
 }
 

@@ -8,10 +8,15 @@ namespace Cluster.Cli.Firewalls;
 /// <summary>Changes the firewalls that are installed on this machine, and prints each step. It needs no daemon.</summary>
 internal abstract class FirewallCommand : CliCommand
 {
+    private readonly List<(string Firewall, List<FirewallStep> Steps)> _plans = [];
     private readonly Option<bool> _dryRun;
 
     protected FirewallCommand(CliContext context, string name, string description)
-        : base(context, name, description) => _dryRun = Switch("--dry-run", "Print the changes without making them");
+        : base(context, name, description)
+    {
+        _dryRun = Switch("--dry-run", "Print the changes without making them");
+        FormatsResult("{{json .Firewalls}}", () => new() { ["Firewalls"] = new JsonArray([.. _plans.Select(ToJson)]) });
+    }
 
     /// <param name="plan">Returns the steps for a firewall.</param>
     /// <param name="result">What holds afterwards.</param>
@@ -44,7 +49,9 @@ internal abstract class FirewallCommand : CliCommand
         bool isDryRun = flags.GetValue(_dryRun);
         foreach (IHostFirewall firewall in installed)
         {
-            foreach (FirewallStep step in await plan(firewall))
+            List<FirewallStep> steps = await plan(firewall);
+            _plans.Add((firewall.Name, steps));
+            foreach (FirewallStep step in steps)
             {
                 await Output.WriteLineAsync(step.Description);
                 if (!isDryRun)
@@ -54,6 +61,9 @@ internal abstract class FirewallCommand : CliCommand
             await Output.WriteLineAsync(isDryRun ? $"{firewall.Name} was not changed." : $"{firewall.Name} {result}.");
         }
     }
+
+    private static JsonObject ToJson((string Firewall, List<FirewallStep> Steps) plan) =>
+        new() { ["Name"] = plan.Firewall, ["Steps"] = JsonText.Of(plan.Steps.Select(static step => step.Description)) };
 }
 
 /// <summary><c>firewall allow</c>: the administrator's consent to open this machine for the cluster's traffic.</summary>

@@ -27,6 +27,9 @@ internal sealed class GitSyncWaiter(DaemonConnection daemon, CliContext context,
     /// <summary>The attempt that has deployed the commit which this command asked for.</summary>
     private GitAttempt? _own;
 
+    /// <summary>Gets the commit and the verdict.</summary>
+    public DeployResult? Result { get; init; }
+
     /// <param name="requested">The stack as the request has left it.</param>
     /// <param name="timeout">Null means no timeout.</param>
     public Task WaitAsync(V1.Stack requested, TimeSpan? timeout, CancellationToken ct)
@@ -103,6 +106,7 @@ internal sealed class GitSyncWaiter(DaemonConnection daemon, CliContext context,
         string commit = $"commit {GitSync.Abbreviate(_own.Commit)}";
         if (release.State != ReleaseState.Succeeded)
         {
+            Record(_own, release.State == ReleaseState.Failed ? ReleaseState.Failed : ReleaseState.Superseded);
             throw new CliException(
                 release.State == ReleaseState.Failed
                     ? $"{commit} failed: {release.Reason}"
@@ -130,6 +134,7 @@ internal sealed class GitSyncWaiter(DaemonConnection daemon, CliContext context,
         GitAttempt? attempt = git.Attempt?.Request >= request ? git.Attempt : null;
         if (attempt is { State: GitAttemptState.Succeeded })
         {
+            Record(attempt, ReleaseState.Succeeded);
             string commit = GitSync.WithTag(GitSync.Abbreviate(attempt.Commit), attempt.Tag);
             await context.Output.WriteLineAsync($"stack {stack} is at commit {commit}");
             foreach (string drift in git.Drift)
@@ -144,12 +149,23 @@ internal sealed class GitSyncWaiter(DaemonConnection daemon, CliContext context,
 
         if (attempt is { State: GitAttemptState.Failed } || git.PollError.Length > 0)
         {
+            Record(attempt, ReleaseState.Failed);
             throw new CliException($"{git.Problem}; {GitText.DescribeNextStep(stack, git)}");
         }
 
         throw new CliException(
             git.IsPaused ? GitText.DescribePause(stack, git) : "another command has replaced this sync"
         );
+    }
+
+    private void Record(GitAttempt? attempt, ReleaseState outcome)
+    {
+        if (Result is not null)
+        {
+            Result.Outcome = outcome;
+            Result.Commit = attempt?.Commit ?? "";
+            Result.Revision = attempt is { Revision: > 0 } ? attempt.Revision : null;
+        }
     }
 
     private async Task ShowHostKeysAsync(GitSource source)

@@ -9,6 +9,7 @@ namespace Cluster.Cli.Import;
 /// <summary><c>import</c>: moves running stacks with their data from a Swarm or a Compose host into the cluster.</summary>
 internal sealed class ImportCommand : CliCommand
 {
+    private readonly ImportReport _report = new();
     private readonly Argument<string> _source;
     private readonly Argument<string[]> _stacks = new("STACK")
     {
@@ -51,6 +52,7 @@ internal sealed class ImportCommand : CliCommand
         _timeout.Description = "Maximum time to wait for an image, or for services to stop or start (default: 10m)";
         Add(_timeout);
         Add(_sudoPasswordFile);
+        FormatsResult("{{json .Steps}}", () => ImportJson.Of(_report));
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -70,7 +72,7 @@ internal sealed class ImportCommand : CliCommand
         }
 
         await journal.ReadAsync(ct);
-        await new Importer(new ImportSession(Context, options, daemon, hosts, journal)).RunAsync(ct);
+        await new Importer(new ImportSession(Context, options, daemon, hosts, journal) { Report = _report }).RunAsync(ct);
     }
 
     private ImportOptions ReadOptions(ParseResult flags) =>

@@ -23,9 +23,21 @@ internal static class FigureTable
 
     /// <param name="request">Names the subject.</param>
     /// <param name="since">The value of <c>--since</c>.</param>
-    public static async Task WriteAsync(
-        CliContext context, DaemonConnection daemon, ReadFiguresRequest request, string since, string? format,
-        CancellationToken ct)
+    public static Task WriteAsync(
+        CliContext context, DaemonConnection daemon, ReadFiguresRequest request, string since, string? format, CancellationToken ct) =>
+        ReadAsync(context, daemon, request, since, points => Format.WriteAsync(context.Output, format, quiet: false, points.Select(Row)), ct);
+
+    /// <summary>Prints an object with numbers for each row.</summary>
+    public static Task ReportAsync(
+        CliContext context, DaemonConnection daemon, ReadFiguresRequest request, string since, ReportWriter report, CancellationToken ct) =>
+        ReadAsync(context, daemon, request, since, async points =>
+        {
+            foreach ((ClusterTime at, UsageFigures figures) in points) await report.WriteAsync(TopJson.Of(at, figures));
+        }, ct);
+
+    private static async Task ReadAsync(
+        CliContext context, DaemonConnection daemon, ReadFiguresRequest request, string since,
+        Func<IEnumerable<(ClusterTime At, UsageFigures Figures)>, Task> printAsync, CancellationToken ct)
     {
         ClusterTime now = ClusterTime.FromUtc(context.Time.GetUtcNow());
         TimeSpan span = now - PointInTime.Parse("--since", since, context.Time);
@@ -35,7 +47,7 @@ internal static class FigureTable
         (request.Seconds, request.Points) = ((int)Math.Ceiling(span.TotalSeconds), Rows);
         ReadFiguresResponse read =
             await daemon.CallAsync(() => daemon.Insight.ReadFiguresAsync(request, daemon.Soon(ct)));
-        await Format.WriteAsync(context.Output, format, quiet: false, read.Points.Select(point => Row(
+        await printAsync(read.Points.Select(point => (
             new ClusterTime(read.FromTicks) + TimeSpan.FromSeconds(point.Step * read.StepSeconds), point.Figures)));
         await context.Output.FlushAsync(ct);
         if (read.Coverage.Silent.Count > 0)
@@ -49,7 +61,9 @@ internal static class FigureTable
             await context.Error.WriteLineAsync($"Metrics are missing for {read.Coverage.NotAsked} nodes that were not queried.");
     }
 
-    private static JsonObject Row(ClusterTime at, UsageFigures figures) => new()
+    private static JsonObject Row((ClusterTime At, UsageFigures Figures) point) => RowOf(point.At, point.Figures);
+
+    private static JsonObject RowOf(ClusterTime at, UsageFigures figures) => new()
     {
         ["Time"] = HumanText.Minute(at),
         ["CPUPerc"] = HumanText.Percent(figures.Cpus),

@@ -1,8 +1,8 @@
 using System.Globalization;
 using Cluster.Api.V1;
 using Cluster.Cli.Containers;
-using Cluster.Cli.Nodes;
-using Cluster.Model.Objects;
+using Cluster.Cli.Tasks;
+using Cluster.Model.Time;
 
 namespace Cluster.Cli.Live;
 
@@ -34,6 +34,7 @@ internal sealed class TopCommand : CliCommand
         _noStream = Switch("--no-stream", "Print once and exit");
         _since = Text("--since", $"Show metrics of the cluster or of a task over time. {FigureTable.Help}");
         _node = Text("--node", "With --since: show only this node");
+        FormatsReport("{{json .Services}}");
         _container = Added(new Argument<string?>(ContainerText.OrTask) { Description = ContainerText.OrTaskForm, Arity = ArgumentArity.ZeroOrOne });
     }
 
@@ -43,14 +44,15 @@ internal sealed class TopCommand : CliCommand
         {
             ReadFiguresRequest of =
                 new() { Node = flags.GetValue(_node) ?? "", Task = flags.GetValue(_container) ?? "" };
-            await FigureTable.WriteAsync(Context, daemon, of, since, format: null, ct);
+            if (Report.IsRequested) await FigureTable.ReportAsync(Context, daemon, of, since, Report, ct);
+            else await FigureTable.WriteAsync(Context, daemon, of, since, format: null, ct);
             return;
         }
 
         if (flags.GetValue(_node) is not null) throw new CliException("--node needs --since, as in --since 1h");
         if (flags.GetValue(_container) is { } container)
         {
-            ExitCode = await ContainerTopCommand.ShowAsync(Context, daemon, container, ct);
+            ExitCode = await ProcessList.WriteAsync(Context, Report, daemon, await ExecTarget.FindAsync(daemon, container, ct), ct);
             return;
         }
 
@@ -58,7 +60,10 @@ internal sealed class TopCommand : CliCommand
         Dictionary<string, string> serviceOf = [];
         StandaloneUsage own = new(daemon);
         UsageView view = new(Context, async ending =>
-            [.. await UsageView.ReadClusterAsync(daemon, new ReadUsageRequest { Machines = true }, ending), await own.ReadAsync(ending)]);
+            [.. await UsageView.ReadClusterAsync(daemon, new ReadUsageRequest { Machines = true }, ending), await own.ReadAsync(ending)])
+        {
+            Redraws = !Report.IsRequested,
+        };
         await PrintAsync(ending => view.ShowAsync(isOnce, async (look, picture) =>
         {
             if (look.Nodes.Any(node => node.NodeId.Length > 0 && node.Tasks.Any(usage => !serviceOf.ContainsKey(usage.TaskId))))
@@ -66,16 +71,25 @@ internal sealed class TopCommand : CliCommand
             IReadOnlyList<Node> nodes = await daemon.ListNodesAsync(ct);
             DescribeManagerResponse raft = await daemon.CallAsync(
                 () => daemon.Managers.DescribeManagerAsync(new DescribeManagerRequest(), daemon.Soon(ct)));
-            IReadOnlyList<JsonObject> managers = ByName(nodes.Where(node => node.Manager is not null).Select(node => ManagerRow(node, raft)));
-            IReadOnlyList<JsonObject> machines = ByName(nodes.Select(node => NodeRow(node, look)));
-            IReadOnlyList<JsonObject> services = ServiceRows(await daemon.ListServicesAsync(ct), look, serviceOf, own);
+            Node[] byName = [.. nodes.OrderBy(static node => node.Spec.Name, StringComparer.Ordinal)];
+            TopSample sample = new(
+                [.. byName.Where(static node => node.Manager is not null).Select(node => ManagerLag.Of(node, raft))],
+                [.. byName.Select(node => NodeUse.Of(node, look))],
+                WorkloadsOf(await daemon.ListServicesAsync(ct), look, serviceOf, own));
+            if (Report.IsRequested)
+            {
+                await Report.WriteAsync(TopJson.Of(ClusterTime.FromUtc(Context.Time.GetUtcNow()), sample));
+                await Report.FlushAsync();
+                return;
+            }
+
             int errors = look.Nodes.Count(node => node.Error.Length > 0);
             TableRoom room = isOnce || !Context.IsTerminal
                 ? TableRoom.Unlimited
-                : TableRoom.Share(Context.Height() - errors, managers.Count, machines.Count);
-            await Managers.WriteAsync(picture, format: null, quiet: false, managers);
-            await WriteAsync(picture, Nodes, machines, room.Nodes);
-            await WriteAsync(picture, Services, services, room.Services);
+                : TableRoom.Share(Context.Height() - errors, sample.Managers.Count, sample.Nodes.Count);
+            await Managers.WriteAsync(picture, format: null, quiet: false, sample.Managers.Select(ManagerRow));
+            await WriteAsync(picture, Nodes, [.. sample.Nodes.Select(NodeRow)], room.Nodes);
+            await WriteAsync(picture, Services, [.. sample.Workloads.Select(ServiceRow)], room.Services);
         }, ending), isEndless: false, ct);
     }
 
@@ -86,58 +100,42 @@ internal sealed class TopCommand : CliCommand
         if (rows.Count > room) await picture.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"and {rows.Count - room} more"));
     }
 
-    private static JsonObject ManagerRow(Node node, DescribeManagerResponse raft)
+    private static JsonObject ManagerRow(ManagerLag manager) => new()
     {
-        // Only the leader knows the other members' progress.
-        RaftMember? member = raft.LeaderMemberId == raft.RaftMemberId ? raft.Members.FirstOrDefault(member => member.NodeId == node.Id) : null;
-        return new JsonObject
-        {
-            ["Name"] = node.Spec.Name,
-            ["Status"] = NodeText.ManagerStatus(node),
-            ["Lag"] = member is null ? "-" : raft.LastIndex - Math.Min(raft.LastIndex, member.MatchIndex),
-        };
-    }
+        ["Name"] = manager.Name,
+        ["Status"] = manager.Status,
+        ["Lag"] = manager.Lag?.ToString(CultureInfo.InvariantCulture) ?? "-",
+    };
 
-    private static JsonObject NodeRow(Node node, UsageSnapshot look)
+    private static JsonObject NodeRow(NodeUse node) => new()
     {
-        NodeUsage? usage = look.Nodes.FirstOrDefault(usage => usage.NodeId == node.Id);
-        NodeRecord model = node.ToModel();
-        double processors = model.Description.Resources.NanoCpus / 1e9;
-        return new JsonObject
-        {
-            ["Name"] = model.Spec.Name,
-            ["Status"] = model.Status.State.ToString(),
-            ["Cpu"] = look.CpuOf(node.Id) is { } used && processors > 0 ? HumanText.Percent(Math.Min(1, used / processors)) : "-",
-            ["Memory"] = usage?.Machine is { } machine
-                ? $"{HumanText.DecimalSize(machine.MemoryBytes)} / {HumanText.DecimalSize(model.Description.Resources.MemoryBytes)}"
-                : "-",
-            ["Tasks"] = usage is { Error.Length: 0 } ? usage.Tasks.Count : "-",
-        };
-    }
+        ["Name"] = node.Node.Spec.Name,
+        ["Status"] = node.Node.Status.State.ToString(),
+        ["Cpu"] = node.Cpu is { } used && node.TotalCpus > 0 ? HumanText.Percent(Math.Min(1, used / node.TotalCpus)) : "-",
+        ["Memory"] = node.MemoryBytes is { } bytes ? $"{HumanText.DecimalSize(bytes)} / {HumanText.DecimalSize(node.TotalMemoryBytes)}" : "-",
+        ["Tasks"] = node.Tasks?.ToString(CultureInfo.InvariantCulture) ?? "-",
+    };
 
-    /// <summary>Returns the rows, busiest first.</summary>
-    private static IReadOnlyList<JsonObject> ServiceRows(
+    private static JsonObject ServiceRow(WorkloadUse row) => new()
+    {
+        ["Name"] = row.Title,
+        ["Replicas"] = row.Counts is { } counts ? $"{counts.Running}/{counts.Desired}" : "-",
+        ["Cpu"] = HumanText.Percent(row.Use.Cpu),
+        ["Memory"] = HumanText.DecimalSize(row.Use.MemoryBytes),
+        ["Network"] = $"{HumanText.DecimalSize((long)row.Use.Received)} / {HumanText.DecimalSize((long)row.Use.Sent)}",
+    };
+
+    /// <summary>Returns the busiest first.</summary>
+    private static IReadOnlyList<WorkloadUse> WorkloadsOf(
         IReadOnlyList<(Service Service, ServiceCounts Counts)> services, UsageSnapshot look, Dictionary<string, string> serviceOf,
         StandaloneUsage own)
     {
         ILookup<string, TaskUsage> usages =
             look.Nodes.SelectMany(node => node.Tasks).ToLookup(usage => serviceOf.GetValueOrDefault(usage.TaskId, ""), StringComparer.Ordinal);
-        return [.. services.Select(row =>
-                (row.Service.Spec.Name, Replicas: $"{row.Counts.Running}/{row.Counts.Desired}", Use: ServiceUse.Of(usages[row.Service.Id], look)))
-            .Concat(own.UseOf(look).Select(static container => (Name: $"container {container.Name}", Replicas: "-", container.Use)))
-            .OrderByDescending(static row => Math.Round(row.Use.Cpu, 3)).ThenBy(static row => row.Name, StringComparer.Ordinal)
-            .Select(static row => new JsonObject
-            {
-                ["Name"] = row.Name,
-                ["Replicas"] = row.Replicas,
-                ["Cpu"] = HumanText.Percent(row.Use.Cpu),
-                ["Memory"] = HumanText.DecimalSize(row.Use.MemoryBytes),
-                ["Network"] = $"{HumanText.DecimalSize((long)row.Use.Received)} / {HumanText.DecimalSize((long)row.Use.Sent)}",
-            })];
+        return [.. services.Select(row => new WorkloadUse(row.Service.Spec.Name, row.Counts, ServiceUse.Of(usages[row.Service.Id], look)))
+            .Concat(own.UseOf(look).Select(static container => new WorkloadUse(container.Name, Counts: null, container.Use)))
+            .OrderByDescending(static row => Math.Round(row.Use.Cpu, 3)).ThenBy(static row => row.Title, StringComparer.Ordinal)];
     }
-
-    private static IReadOnlyList<JsonObject> ByName(IEnumerable<JsonObject> rows) =>
-        [.. rows.OrderBy(static row => (string)row["Name"]!, StringComparer.Ordinal)];
 }
 
 /// <summary>The number of <c>top</c> rows that fit on a terminal. More would scroll the start out of view.</summary>

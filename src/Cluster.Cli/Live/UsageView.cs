@@ -13,6 +13,9 @@ internal sealed class UsageView(CliContext context, Func<CancellationToken, Task
 
     private const string ClearScreen = "\e[H\e[2J";
 
+    /// <summary>False if a program reads the output, which must not get the sequence that clears a terminal.</summary>
+    public bool Redraws { get; init; } = true;
+
     /// <param name="isOnce">Whether to show only one sample.</param>
     /// <param name="draw">Writes the whole view. It may make further calls; the previous view stays until it is
     /// done.</param>
@@ -26,7 +29,7 @@ internal sealed class UsageView(CliContext context, Func<CancellationToken, Task
             look = new UsageSnapshot(await readAsync(ct), look with { Before = null });
             StringWriter picture = new() { NewLine = "\n" };
             await draw(look, picture);
-            if (!isOnce && context.IsTerminal) await context.RawOutput.WriteAsync(ClearScreen);
+            if (!isOnce && Redraws && context.IsTerminal) await context.RawOutput.WriteAsync(ClearScreen);
             await context.Output.WriteAsync(picture.ToString());
             foreach (NodeUsage node in look.Nodes.Where(static node => node.Error.Length > 0))
                 await context.Error.WriteLineAsync($"node {node.NodeId}: {node.Error}");

@@ -65,21 +65,32 @@ internal static class AuthCommands
 }
 
 /// <summary><c>auth info</c>: shows what users need to log in.</summary>
-internal sealed class AuthInfoCommand(CliContext context)
-    : CliCommand(context, "info", "Show how users log in: the providers, the dashboard's URL and the CA fingerprint")
+internal sealed class AuthInfoCommand : CliCommand
 {
+    public AuthInfoCommand(CliContext context)
+        : base(context, "info", "Show how users log in: the providers, the dashboard's URL and the CA fingerprint") =>
+        FormatsReport("{{.CAFingerprint}}");
+
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         LoginOptions options = await daemon.CallAsync(() => daemon.Logins.GetLoginOptionsAsync(new(), daemon.Soon(ct)));
         string providers = options.Providers.Count > 0 ? string.Join(", ", options.Providers) : "none";
-        string dashboard = options.DashboardHost.Length > 0 ? $"https://{options.DashboardHost}" : "no route";
-        await Output.WriteLineAsync(
-            $"Providers:       {providers} (for people; 'cluster auth provider ls' includes CI)"
-        );
-        await Output.WriteLineAsync($"Dashboard:       {dashboard}");
-        await Output.WriteLineAsync($"CA fingerprint:  {options.CaFingerprint}");
-        await Output.WriteLineAsync(
-            $"Command:         cluster login {string.Join(',', options.Managers)} --ca-fingerprint {options.CaFingerprint}"
+        string? dashboard = options.DashboardHost.Length > 0 ? $"https://{options.DashboardHost}" : null;
+        string command = $"cluster login {string.Join(',', options.Managers)} --ca-fingerprint {options.CaFingerprint}";
+        JsonObject json = new()
+        {
+            ["Providers"] = JsonText.Of(options.Providers),
+            ["Dashboard"] = dashboard ?? "",
+            ["CAFingerprint"] = options.CaFingerprint,
+            ["Managers"] = JsonText.Of(options.Managers),
+            ["Command"] = command,
+        };
+        await Report.WriteAsync(
+            json,
+            $"Providers:       {providers} (for people; 'cluster auth provider ls' includes CI)",
+            $"Dashboard:       {dashboard ?? "no route"}",
+            $"CA fingerprint:  {options.CaFingerprint}",
+            $"Command:         {command}"
         );
     }
 }

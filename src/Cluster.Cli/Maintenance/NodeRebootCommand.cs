@@ -13,6 +13,7 @@ internal sealed class NodeRebootCommand : CliCommand
     private readonly Option<bool> _noDrain;
     private readonly MaintenanceFlags _maintenance;
     private readonly Argument<string[]> _nodes;
+    private IReadOnlyList<RebootStep> _planned = [];
 
     public NodeRebootCommand(CliContext context)
         : base(
@@ -26,6 +27,7 @@ internal sealed class NodeRebootCommand : CliCommand
         _skip = Texts("--skip", "With --all: leave this node out, for example because it is down; can be repeated");
         _noDrain = Switch("--no-drain", "Do not move tasks and volumes away first");
         _maintenance = new MaintenanceFlags(this);
+        FormatsResult("{{json .Nodes}}", () => MaintenanceJson.OfReboot(_planned));
         _nodes = Added(
             new Argument<string[]>("NODE")
             {
@@ -74,6 +76,7 @@ internal sealed class NodeRebootCommand : CliCommand
         }
 
         List<RebootStep> steps = await PlanAsync(cluster, guard, state, wanted, ct);
+        _planned = steps;
         if (held is null)
         {
             await Output.WriteLineAsync($"Would reboot: {string.Join(", ", steps.Select(NameOf))}.");

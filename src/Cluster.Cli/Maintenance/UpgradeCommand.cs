@@ -21,6 +21,9 @@ internal sealed class UpgradeCommand : CliCommand
     private readonly BackupEncryptionFlags _encryption;
     private readonly MaintenanceFlags _maintenance;
     private readonly Argument<string[]> _addresses;
+    private string _version = "";
+    private IReadOnlyList<UpgradeStep> _planned = [];
+    private string _backup = "";
 
     public UpgradeCommand(CliContext context)
         : base(
@@ -37,6 +40,7 @@ internal sealed class UpgradeCommand : CliCommand
         _noBackup = Switch("--no-backup", "Do not take a backup");
         _encryption = new BackupEncryptionFlags(this);
         _maintenance = new MaintenanceFlags(this);
+        FormatsResult("{{.Version}} {{.Backup}}", () => MaintenanceJson.OfUpgrade(_version, _planned, _backup));
         _addresses = Added(SshFlags.CreateAddresses("The nodes, except this machine and those of an SSH context"));
     }
 
@@ -47,6 +51,7 @@ internal sealed class UpgradeCommand : CliCommand
         SshAddress[] addresses = SshAddress.ParseAll(flags.GetValue(_addresses) ?? []);
         PackageSet packages = PackageSet.Find(flags.GetValue(_packages) ?? [])
             ?? throw new CliException($"there is no {PackageFile.NameForm} here: name the package with --package");
+        _version = packages.Version.ToString();
         await using SshHosts ssh = await _maintenance.CreateHostsAsync(Context, flags, ct);
         ClusterHosts cluster = await ClusterHosts.OpenAsync(ssh, daemon, addresses, ct);
         RestartGuard guard = new(Context, cluster.Managers, timeout)
@@ -133,6 +138,7 @@ internal sealed class UpgradeCommand : CliCommand
         problems.AddRange(await guard.FindObstaclesAsync(state, nodes, ct));
         await problems.ThrowIfAnyAsync("no node was changed");
         await guard.WarnAsync(state, nodes);
+        _planned = steps;
         foreach ((Node node, SshHost host, PackageFile package) in steps)
         {
             await Output.WriteLineAsync(
@@ -181,6 +187,7 @@ internal sealed class UpgradeCommand : CliCommand
             );
             return path;
         });
+        _backup = path;
         await Output.WriteLineAsync($"Backup: {path}");
     }
 }

@@ -210,28 +210,35 @@ internal sealed class NetworkPruneCommand : CliCommand
 }
 
 /// <summary><c>network verify</c>: checks this machine only, because each has its own kernel.</summary>
-internal sealed class NetworkVerifyCommand(CliContext context)
-    : CliCommand(
-        context, "verify", "Check this node's kernel configuration for networks and published ports, repair it, and "
-            + "report other firewalls that block traffic (exit code 1)")
+internal sealed class NetworkVerifyCommand : CliCommand
 {
     /// <summary>The call may be queued, because a node changes one task's network at a time.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
+
+    public NetworkVerifyCommand(CliContext context)
+        : base(
+            context, "verify", "Check this node's kernel configuration for networks and published ports, repair it, and "
+                + "report other firewalls that block traffic (exit code 1)") => FormatsReport("{{json .Obstacles}}");
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         VerifyNetworksResponse response =
             await daemon.CallAsync(
                 () => daemon.Node.VerifyNetworksAsync(new VerifyNetworksRequest(), deadline: daemon.Within(Timeout), cancellationToken: ct));
-        foreach (string difference in response.Differences) await Output.WriteLineAsync(difference);
+        string[] repaired = [.. response.Differences.Where(static line => NetworkObstacle.FromLine(line) is null)];
         NetworkObstacle[] obstacles = [.. response.Differences.Select(NetworkObstacle.FromLine).OfType<NetworkObstacle>()];
         if (obstacles.Any(static obstacle => obstacle.BlocksTraffic)) ExitCode = 1;
-        await Output.WriteLineAsync((response.Differences.Count - obstacles.Length) switch
+        string summary = repaired.Length switch
         {
             0 when obstacles.Length > 0 => "No other differences found. This node cannot remove these obstacles itself.",
             0 => "No differences found: this node's kernel is configured correctly.",
             1 => "1 difference was repaired.",
             int count => $"{count} differences were repaired.",
-        });
+        };
+        JsonObject json = new() { ["Repaired"] = JsonText.Of(repaired), ["Obstacles"] = new JsonArray([.. obstacles.Select(ToJson)]) };
+        await Report.WriteAsync(json, response.Differences.Append(summary));
     }
+
+    private static JsonObject ToJson(NetworkObstacle obstacle) =>
+        new() { ["Description"] = obstacle.Description, ["BlocksTraffic"] = obstacle.BlocksTraffic };
 }

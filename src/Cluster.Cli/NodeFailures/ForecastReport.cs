@@ -14,8 +14,7 @@ internal static class ForecastReport
     public static async Task<int> WriteAsync(
         DaemonConnection daemon,
         ForecastFailureRequest request,
-        string? format,
-        TextWriter output,
+        ReportWriter report,
         CancellationToken ct
     )
     {
@@ -25,12 +24,7 @@ internal static class ForecastReport
             throw new CliException("too many services or volumes are affected to list them: name a stack or service");
         }
 
-        string? formatted = ObjectFormat.Render(format, ForecastJson.Of(forecast));
-        foreach (string line in formatted is null ? ForecastText.Of(forecast).Select(Visible.Value) : [formatted])
-        {
-            await output.WriteLineAsync(line);
-        }
-
+        await report.WriteAsync(ForecastJson.Of(forecast), ForecastText.Of(forecast).Select(Visible.Value));
         return forecast.IsOutage() ? OutageCode : 0;
     }
 

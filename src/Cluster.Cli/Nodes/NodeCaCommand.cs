@@ -39,6 +39,7 @@ internal sealed class NodeCaCommand : CliCommand
         _external = Texts("--external-ca", ExternalCaSyntax.Help + "; without it, the managers sign certificates");
         _detach = Switch("--detach", "Do not wait until all nodes use the new root", "-d");
         _quiet = Switch("--quiet", "Suppress progress output", "-q");
+        FormatsReport("{{json .Certificate}}");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -91,5 +92,9 @@ internal sealed class NodeCaCommand : CliCommand
         }
     }
 
-    private Task WriteAsync(ByteString certificateDer) => Output.WriteLineAsync(PemEncoding.WriteString("CERTIFICATE", certificateDer.Span));
+    private Task WriteAsync(ByteString certificateDer)
+    {
+        string pem = PemEncoding.WriteString("CERTIFICATE", certificateDer.Span);
+        return Report.WriteAsync(new() { ["Certificate"] = pem }, pem);
+    }
 }

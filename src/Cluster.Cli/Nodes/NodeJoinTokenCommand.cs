@@ -14,6 +14,7 @@ internal sealed class NodeJoinTokenCommand : CliCommand
     {
         _quiet = Switch("--quiet", "Print only the token", "-q");
         _rotate = Switch("--rotate", "Rotate the token; the old one stops working");
+        FormatsReport("{{.Token}} {{.Address}}");
         _role = One("ROLE", "worker or manager");
     }
 
@@ -26,9 +27,10 @@ internal sealed class NodeJoinTokenCommand : CliCommand
                 id => daemon.Control.RotateJoinTokenAsync(new RotateJoinTokenRequest { RequestId = id, Role = role }, daemon.Soon(ct)), ct)
             : await daemon.CallAsync(() => daemon.Control.GetJoinTokensAsync(new GetJoinTokensRequest(), daemon.Soon(ct)));
         string token = role == NodeRole.Worker ? tokens.Worker : tokens.Manager;
-        if (flags.GetValue(_quiet))
+        if (flags.GetValue(_quiet) || Report.IsRequested)
         {
-            await Output.WriteLineAsync(token);
+            JsonObject json = new() { ["Role"] = role.ToString().ToLowerInvariant(), ["Token"] = token, ["Address"] = tokens.ManagerAddress };
+            await Report.WriteAsync(json, token);
             return;
         }
 

@@ -33,6 +33,7 @@ internal sealed class NodeUnlockKeyCommand : CliCommand
         _quiet = Switch("--quiet", "Print only the key", "-q");
         _rotate = Switch(
             "--rotate", "Rotate the key; keep the old one until every manager has been up since the rotation");
+        FormatsReport("{{.UnlockKey}}");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -41,9 +42,9 @@ internal sealed class NodeUnlockKeyCommand : CliCommand
         GetUnlockKeyResponse answer = rotate
             ? await daemon.ChangeAsync(id => daemon.Control.RotateUnlockKeyAsync(new RotateUnlockKeyRequest { RequestId = id }, daemon.Soon(ct)), ct)
             : await daemon.CallAsync(() => daemon.Control.GetUnlockKeyAsync(new GetUnlockKeyRequest(), daemon.Soon(ct)));
-        if (flags.GetValue(_quiet))
+        if (flags.GetValue(_quiet) || Report.IsRequested)
         {
-            await Output.WriteLineAsync(answer.UnlockKey);
+            await Report.WriteAsync(new() { ["UnlockKey"] = answer.UnlockKey }, answer.UnlockKey);
             return;
         }
 

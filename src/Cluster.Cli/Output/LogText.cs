@@ -9,33 +9,41 @@ namespace Cluster.Cli.Output;
 /// Prints container output for <c>logs</c>. A long line arrives in parts, possibly interleaved with other lines, and is
 /// shown once it is complete.
 /// </summary>
-internal sealed class LogText(CliContext context, bool hasTime, bool hasDetails)
+internal sealed class LogText(CliContext context, ReportWriter report, bool hasTime, bool hasDetails)
 {
     /// <summary>Longer lines are split.</summary>
     private const int MaxCharacters = 16 << 20;
 
-    private readonly Dictionary<(string TaskId, LogStream Stream), StringBuilder> _begun = [];
+    private readonly Dictionary<(string TaskId, LogStream Stream), BegunLine> _begun = [];
 
-    public async Task WriteAsync(LogLine line, string prefix)
+    public async Task WriteAsync(LogLine line, LogOrigin origin)
     {
         (string, LogStream) source = (line.TaskId, line.Stream);
-        if (!_begun.Remove(source, out StringBuilder? text))
-        {
-            text = new StringBuilder(hasTime ? new ClusterTime(line.AtTicks) + " " : "").Append(prefix);
-            if (hasDetails && line.Details.Length > 0) text.Append(DetailsOf(line)).Append(' ');
-        }
-
-        text.Append(line.Data.ToStringUtf8());
-        if (line.GoesOn && text.Length < MaxCharacters) _begun[source] = text;
-        else await WriterOf(line.Stream).WriteLineAsync(text.ToString().TrimEnd('\r', '\n'));
+        if (!_begun.Remove(source, out BegunLine? begun)) begun = new(line, origin, new StringBuilder());
+        begun.Text.Append(line.Data.ToStringUtf8());
+        if (line.GoesOn && begun.Text.Length < MaxCharacters) _begun[source] = begun;
+        else await WriteAsync(begun, isComplete: true);
     }
+
+    public Task FlushAsync() => report.FlushAsync();
 
     /// <summary>Prints any unfinished lines at the end of the stream.</summary>
     public async Task EndAsync()
     {
-        foreach (((_, LogStream stream), StringBuilder text) in _begun) await WriterOf(stream).WriteAsync(text);
+        foreach (BegunLine begun in _begun.Values) await WriteAsync(begun, isComplete: false);
         _begun.Clear();
-        await context.RawOutput.FlushAsync();
+        await FlushAsync();
+    }
+
+    private Task WriteAsync(BegunLine line, bool isComplete)
+    {
+        string message = isComplete ? line.Text.ToString().TrimEnd('\r', '\n') : line.Text.ToString();
+        if (report.IsRequested) return report.WriteAsync(LogJson.Of(line.First, line.Origin, message, hasDetails));
+        string time = hasTime ? new ClusterTime(line.First.AtTicks) + " " : "";
+        string details = hasDetails && line.First.Details.Length > 0 ? DetailsOf(line.First) + " " : "";
+        string text = time + line.Origin.Prefix + details + message;
+        TextWriter writer = WriterOf(line.First.Stream);
+        return isComplete ? writer.WriteLineAsync(text) : writer.WriteAsync(text);
     }
 
     private TextWriter WriterOf(LogStream stream) => stream == LogStream.Stderr ? context.RawError : context.RawOutput;
@@ -49,4 +57,6 @@ internal sealed class LogText(CliContext context, bool hasTime, bool hasDetails)
     };
 
     private static string DetailsOf(LogLine line) => Visible.Value(string.Join(',', line.Details.Split(',').Select(Uri.UnescapeDataString)));
+
+    private sealed record BegunLine(LogLine First, LogOrigin Origin, StringBuilder Text);
 }

@@ -22,20 +22,19 @@ internal sealed class ExplainedProblems(IReadOnlyList<ProblemRecord> problems)
         }
     }
 
-    public IEnumerable<string> OfService(string id) =>
-        problems.Where(problem => problem.Subject.Id == id).SelectMany(Describe);
+    public IEnumerable<ProblemRecord> OfService(string id) =>
+        problems.Where(problem => problem.Subject.Id == id);
 
     /// <summary>The subject of a route's problem is the host, and only its next command names the service.</summary>
-    public IEnumerable<string> OfRoutes(string service) =>
-        problems.Where(problem => problem.NextCommand == $"cluster route inspect {service}").SelectMany(Describe);
+    public IEnumerable<ProblemRecord> OfRoutes(string service) =>
+        problems.Where(problem => problem.NextCommand == $"cluster route inspect {service}");
 
-    /// <summary>Describes the problems of the stack itself, and of its volumes and routes.</summary>
-    public IEnumerable<string> OfStack(string name) =>
+    /// <summary>Returns the problems of the stack itself, and of its volumes and routes.</summary>
+    public IEnumerable<ProblemRecord> OfStack(string name) =>
         problems
-            .Where(problem => problem.Stack == name && problem.Subject.Kind != ProblemSubject.Service)
-            .SelectMany(Describe);
+            .Where(problem => problem.Stack == name && problem.Subject.Kind != ProblemSubject.Service);
 
-    private IEnumerable<string> Describe(ProblemRecord problem)
+    public IEnumerable<string> Describe(ProblemRecord problem)
     {
         ProblemRecord? cause = problems.FirstOrDefault(other => other.Id == problem.CausedBy);
         yield return $"problem: {problem.Summary}{(cause is null ? "" : $", because {cause.Summary}")}";

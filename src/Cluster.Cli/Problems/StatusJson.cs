@@ -52,7 +52,7 @@ internal static class StatusJson
             ["Reachable"] = manager.HasReachable ? manager.Reachable : null,
         };
 
-    private static JsonObject Of(ProblemRecord problem) =>
+    public static JsonObject Of(ProblemRecord problem) =>
         new()
         {
             ["ID"] = problem.Id,

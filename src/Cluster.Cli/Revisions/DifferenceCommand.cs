@@ -15,6 +15,7 @@ internal sealed class DifferenceCommand : CliCommand
         : base(context, "diff", description)
     {
         _isStack = isStack;
+        FormatsReport("{{json .Changes}}");
         _name = One(isStack ? "STACK" : "SERVICE", "Name, id or id prefix");
         _from = Number("FROM", "Revision from 'history' (default: the previous one)");
         _to = Number("TO", "Revision to compare with (default: the current one)");
@@ -44,9 +45,10 @@ internal sealed class DifferenceCommand : CliCommand
 
         Revision before = flags.GetValue(_from) is { } from ? Find(revisions, name, from) : revisions[^2];
         Revision after = flags.GetValue(_to) is { } to ? Find(revisions, name, to) : revisions[^1];
-        string[] lines = [.. RevisionChanges.Between(list, before, after, _isStack)];
-        foreach (string line in lines) await Output.WriteLineAsync(line);
-        if (lines.Length == 0) await Context.Error.WriteLineAsync($"no differences between revisions {before.Key.Number} and {after.Key.Number}");
+        IReadOnlyList<StackDifference> changes = RevisionChanges.Between(list, before, after, _isStack);
+        JsonObject json = new() { ["From"] = before.Key.Number, ["To"] = after.Key.Number, ["Changes"] = ChangeJson.Of(changes) };
+        await Report.WriteAsync(json, RevisionChanges.Describe(changes, _isStack));
+        if (changes.Count == 0) await Context.Error.WriteLineAsync($"no differences between revisions {before.Key.Number} and {after.Key.Number}");
     }
 
     private static Revision Find(IReadOnlyList<Revision> revisions, string name, int number) =>

@@ -33,11 +33,19 @@ internal static class RevisionChanges
         _ => "none",
     };
 
-    /// <summary>Returns a line for each changed field. For a stack, the line names the member.</summary>
-    public static IEnumerable<string> Between(RevisionList list, Revision before, Revision after, bool isStack)
+    /// <summary>Returns the members of a stack that differ, or the service if it does.</summary>
+    public static IReadOnlyList<StackDifference> Between(RevisionList list, Revision before, Revision after, bool isStack)
     {
-        if (!isStack) return SpecDifference.Of(before.Services[0], after.Services[0]);
-        return StackDifference.Between(list, before, after).SelectMany(member =>
+        if (isStack) return [.. StackDifference.Between(list, before, after)];
+        FieldChange[] fields = [.. SpecDifference.ChangesOf(before.Services[0], after.Services[0])];
+        return fields.Length == 0 ? [] : [new(Api.V1.StackMember.Service, after.Services[0].Name, Api.V1.StackAction.Updated, fields)];
+    }
+
+    /// <summary>Returns a line for each changed field. For a stack, the line names the member.</summary>
+    public static IEnumerable<string> Describe(IEnumerable<StackDifference> members, bool isStack)
+    {
+        if (!isStack) return members.SelectMany(static service => service.Fields);
+        return members.SelectMany(member =>
         {
             IEnumerable<string> lines = member.Action == Api.V1.StackAction.Updated
                 ? member.Fields

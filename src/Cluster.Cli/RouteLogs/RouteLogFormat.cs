@@ -7,29 +7,7 @@ namespace Cluster.Cli.RouteLogs;
 /// <summary>Formats access log entries. Visitors choose much of the text, so none of it can begin a line or a field.</summary>
 internal static class RouteLogFormat
 {
-    /// <param name="format">The value of <c>--format</c>.</param>
-    public static Func<RouteLogEntry, string> Parse(string? format)
-    {
-        if (format is null or "" or "text")
-        {
-            return ToLine;
-        }
-
-        if (format == "json")
-        {
-            return static entry => JsonText.Compact(ToJson(entry));
-        }
-
-        if (!format.Contains("{{", StringComparison.Ordinal))
-        {
-            throw new CliException($"--format '{format}' is not text, json or a template such as '{{{{.Path}}}}'");
-        }
-
-        FormatTemplate template = FormatTemplate.Parse(format);
-        return entry => template.Render(ToJson(entry));
-    }
-
-    private static string ToLine(RouteLogEntry entry)
+    public static string ToLine(RouteLogEntry entry)
     {
         string[] fields =
         [
@@ -51,7 +29,7 @@ internal static class RouteLogFormat
         return Visible.Value(entry.Reason.Length > 0 ? $"{line} reason={Quote(entry.Reason)}" : line);
     }
 
-    private static JsonObject ToJson(RouteLogEntry entry) =>
+    public static JsonObject ToJson(RouteLogEntry entry) =>
         new()
         {
             ["Time"] = new ClusterTime(entry.AtTicks).ToString(),

@@ -13,7 +13,6 @@ internal sealed class RouteLogsCommand : CliCommand
     private readonly Option<string[]> _statuses;
     private readonly Option<string[]> _services;
     private readonly Option<string[]> _nodes;
-    private readonly Option<string> _format;
     private readonly Argument<string> _host;
 
     public RouteLogsCommand(CliContext context)
@@ -37,7 +36,7 @@ internal sealed class RouteLogsCommand : CliCommand
         );
         _services = Texts("--service", "Show only the entries of these services");
         _nodes = Texts("--node", "Show only the entries of these nodes' proxies");
-        _format = Text("--format", "json, or a TEMPLATE such as '{{.Client}} {{.Status}} {{.Path}}'");
+        FormatsReport("{{.Client}} {{.Status}} {{.Path}}");
         _host = One("HOST", "A host name, a wildcard such as '*.example.org', or tcp:PORT (default: all)");
         _host.Arity = ArgumentArity.ZeroOrOne;
     }
@@ -45,18 +44,21 @@ internal sealed class RouteLogsCommand : CliCommand
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         SubscribeRouteLogsRequest request = ReadRequest(flags);
-        Func<RouteLogEntry, string> format = RouteLogFormat.Parse(flags.GetValue(_format));
         RouteLogStream stream = new(Context, daemon, request);
         await PrintAsync(
-            ending => stream.ReadAsync(batch => WriteAsync(batch, ending), ending),
+            ending => stream.ReadAsync(WriteAsync, ending),
             isEndless: request.Follow,
             ct
         );
 
-        async Task WriteAsync(RouteLogBatch batch, CancellationToken ending)
+        async Task WriteAsync(RouteLogBatch batch)
         {
-            await Output.WriteAsync(string.Concat(batch.Entries.Select(entry => format(entry) + Output.NewLine)));
-            await Output.FlushAsync(ending);
+            foreach (RouteLogEntry entry in batch.Entries)
+            {
+                await (Report.IsRequested ? Report.WriteAsync(RouteLogFormat.ToJson(entry)) : Output.WriteLineAsync(RouteLogFormat.ToLine(entry)));
+            }
+
+            await Report.FlushAsync();
             foreach (string warning in batch.Warnings)
             {
                 await Context.Error.WriteLineAsync($"cluster: {Visible.Value(warning)}");

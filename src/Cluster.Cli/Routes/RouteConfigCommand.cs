@@ -26,7 +26,12 @@ internal sealed class RouteConfigCommand : CliCommand
         _acme = new((name, description) => Text(name, description));
         _edge = new(this, context);
         _root = Switch("--print-root", "Print only the root certificate of the cluster's internal CA for routes (PEM)");
+        FormatsReport("{{.ACME.Server}}");
     }
+
+    public static string? NameOf(RouteChallenge challenge) => RoutingSettings.Challenges.ElementAtOrDefault((int)challenge);
+
+    public static string? NameOf(RouteLogMode mode) => RoutingSettings.LogModes.ElementAtOrDefault((int)mode);
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
@@ -47,17 +52,23 @@ internal sealed class RouteConfigCommand : CliCommand
         {
             if (config.SiteRoot.Length == 0)
                 throw new CliException("the cluster creates its internal CA for routes when the first route with TLS is added");
-            await Output.WriteLineAsync(config.SiteRoot);
+            await Report.WriteAsync(RouteConfigJson.Of(config), config.SiteRoot);
+            return;
+        }
+
+        if (Report.IsRequested)
+        {
+            await Report.WriteAsync(RouteConfigJson.Of(config));
             return;
         }
 
         await Output.WriteLineAsync($"ACME server:     {(config.AcmeServer.Length > 0 ? config.AcmeServer : "off")}");
         if (config.AcmeEmail.Length > 0) await Output.WriteLineAsync($"ACME email:      {config.AcmeEmail}");
-        await Output.WriteLineAsync($"ACME challenge:  {RoutingSettings.Challenges.ElementAtOrDefault((int)config.Challenge)}");
+        await Output.WriteLineAsync($"ACME challenge:  {NameOf(config.Challenge)}");
         foreach (string line in AcmeFlags.Describe(config.Acme)) await Output.WriteLineAsync(line);
         await Output.WriteLineAsync($"Traefik labels:  {(config.TraefikLabels ? "on" : "off")}");
         if (change.HasAccessLog || config.HasAccessLog)
-            await Output.WriteLineAsync($"Access log:      {RoutingSettings.LogModes.ElementAtOrDefault((int)config.AccessLog)}");
+            await Output.WriteLineAsync($"Access log:      {NameOf(config.AccessLog)}");
         if (config.DashboardHost.Length > 0) await Output.WriteLineAsync($"Dashboard:       https://{config.DashboardHost}");
         await EdgeFlags.PrintAsync(config, Output);
     }

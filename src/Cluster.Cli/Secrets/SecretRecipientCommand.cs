@@ -20,6 +20,7 @@ internal sealed class SecretRecipientCommand : CliCommand
         _rotate = Switch("--rotate", "Create a new recipient; files for the previous ones are still accepted");
         _retire = Switch("--retire-previous", "Delete the keys of the previous recipients, and refuse their files");
         _stack = Text("--stack", "Print the recipient of this stack, whose files no other stack can use");
+        FormatsReport("{{.Recipient}}");
     }
 
     /// <summary>Returns the cluster's recipients, with the current one first.</summary>
@@ -58,9 +59,9 @@ internal sealed class SecretRecipientCommand : CliCommand
             (false, true) => await RetireAsync(daemon, ct),
             _ => await ReadAsync(Context, daemon, stack, ct),
         };
-        foreach (string recipient in response.Recipients.Take(flags.GetValue(_all) ? int.MaxValue : 1))
+        foreach ((int index, string recipient) in response.Recipients.Take(flags.GetValue(_all) ? int.MaxValue : 1).Index())
         {
-            await Output.WriteLineAsync(recipient);
+            await Report.WriteAsync(new() { ["Recipient"] = recipient, ["Current"] = index == 0 }, recipient);
         }
     }
 

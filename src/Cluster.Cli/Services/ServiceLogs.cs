@@ -106,13 +106,10 @@ internal sealed class ServiceLogs(CliContext context, DaemonConnection daemon, L
     {
         foreach (TaskLogSource source in batch.Sources) prefixes.Add(source);
         foreach (LogLine line in batch.Lines)
-        {
-            string prefix = IsRaw ? "" : await prefixes.OfAsync(line, ct);
-            await text.WriteAsync(line, prefix);
-        }
+            await text.WriteAsync(line, IsRaw ? new LogOrigin() : await prefixes.OfAsync(line, ct));
 
         foreach (string note in batch.Notes.Concat(batch.Warnings)) await context.Error.WriteLineAsync($"cluster: {Visible.Value(note)}");
-        await context.Output.FlushAsync(ct);
+        await text.FlushAsync();
     }
 
     /// <summary>Names the target in the request, and returns its service. Null if it has no record.</summary>

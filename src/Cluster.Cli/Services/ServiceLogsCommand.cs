@@ -26,16 +26,17 @@ internal sealed class ServiceLogsCommand : CliCommand
         _noTaskIds = Switch("--no-task-ids", "Do not include task ids");
         _noResolve = Switch("--no-resolve", "Show ids instead of names");
         _noTrunc = Switch("--no-trunc", "Do not truncate ids");
+        FormatsReport("{{.Node}} {{.Message}}");
         _target = One("SERVICE|TASK", "Service name or id, or task id, also of a removed one");
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         SubscribeLogsRequest request = _search.Read(flags, Context.Time);
-        ServiceLogs logs = new(Context, daemon, new LogText(Context, flags.GetValue(_timestamps), flags.GetValue(_details)))
+        ServiceLogs logs = new(Context, daemon, new LogText(Context, Report, flags.GetValue(_timestamps), flags.GetValue(_details)))
         {
             IncludesRemoved = flags.GetValue(_removed),
-            IsRaw = flags.GetValue(_raw),
+            IsRaw = flags.GetValue(_raw) && !Report.IsRequested,
             NoTaskIds = flags.GetValue(_noTaskIds),
             NoResolve = flags.GetValue(_noResolve),
             NoTrunc = flags.GetValue(_noTrunc),

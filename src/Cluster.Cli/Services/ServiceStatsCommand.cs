@@ -40,7 +40,10 @@ internal sealed class ServiceStatsCommand : CliCommand
         }
 
         Dictionary<string, string> names = [];
-        UsageView view = new(Context, ending => UsageView.ReadClusterAsync(daemon, new ReadUsageRequest { Service = service }, ending));
+        UsageView view = new(Context, ending => UsageView.ReadClusterAsync(daemon, new ReadUsageRequest { Service = service }, ending))
+        {
+            Redraws = flags.GetValue(_format) != "json",
+        };
         await PrintAsync(ending => view.ShowAsync(flags.GetValue(_noStream), async (look, picture) =>
         {
             if (look.Nodes.Any(node => node.Tasks.Any(usage => !names.ContainsKey(usage.TaskId)))) names = await NamesAsync(daemon, service, ct);

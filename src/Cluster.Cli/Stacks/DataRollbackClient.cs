@@ -7,7 +7,7 @@ using StackRecord = Cluster.Model.Objects.StackRecord;
 namespace Cluster.Cli.Stacks;
 
 /// <summary>Asks the leader for a rollback with data, and prints how it goes. The rollback does not depend on this process.</summary>
-internal sealed class DataRollbackClient(CliContext context, DaemonConnection daemon, Stack stack)
+internal sealed class DataRollbackClient(CliContext context, DaemonConnection daemon, Stack stack, RollbackResult result)
 {
     private readonly string _owner = daemon.NewName();
     private IReadOnlyList<SnapshotVolume> _replaced = [];
@@ -49,11 +49,10 @@ internal sealed class DataRollbackClient(CliContext context, DaemonConnection da
         }
 
         await ReportRestoredAsync(target);
-        foreach (Model.Objects.ReleaseChange change in release.Changes)
+        result.Changes = [.. release.Changes.Select(ToDifference)];
+        foreach (StackDifference change in result.Changes)
         {
-            await context.Output.WriteLineAsync(
-                $"{change.Action.ToLowerInvariant()} {change.Member.ToLowerInvariant()} {change.Name}"
-            );
+            await context.Output.WriteLineAsync(StackDeployCommand.Describe(change));
         }
 
         await context.Output.FlushAsync(ct);
@@ -64,6 +63,7 @@ internal sealed class DataRollbackClient(CliContext context, DaemonConnection da
                 Release = release,
             }
         ).ToProto();
+        result.Begin(released);
         await Git.GitText.NotePauseAsync(context, released);
         string? kept = ended.Snapshots.LastOrDefault(one => one.Revision == before)?.Name;
         await context.Error.WriteLineAsync(
@@ -128,6 +128,14 @@ internal sealed class DataRollbackClient(CliContext context, DaemonConnection da
         }
     }
 
+    private static StackDifference ToDifference(Model.Objects.ReleaseChange change) =>
+        new(
+            Enum.Parse<StackMember>(change.Member, ignoreCase: true),
+            change.Name,
+            Enum.Parse<StackAction>(change.Action, ignoreCase: true),
+            []
+        );
+
     /// <summary>Writes the plan, or without a writer only its warnings.</summary>
     private async Task<StackSnapshot> CheckAsync(int revision, TextWriter? writer, CancellationToken ct)
     {
@@ -137,7 +145,11 @@ internal sealed class DataRollbackClient(CliContext context, DaemonConnection da
             await (writer?.WriteLineAsync(Visible.Value(line)) ?? daemon.WarnAsync(Visible.Value(line)));
         }
 
-        return response.Stack.DataRollback.Target;
+        StackSnapshot target = response.Stack.DataRollback.Target;
+        result.Plan = response.Plan;
+        result.Snapshot = target;
+        result.RestoredRevision = target.Revision;
+        return target;
     }
 
     private async Task RunAsync(int revision, CancellationToken ct)

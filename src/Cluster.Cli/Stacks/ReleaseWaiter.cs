@@ -18,6 +18,9 @@ internal sealed class ReleaseWaiter(DaemonConnection daemon, CliContext context,
     /// <summary>The names of the services in the file, for managers that do not record them. Null means all.</summary>
     public IReadOnlyCollection<string>? Names { get; init; }
 
+    /// <summary>Gets the verdict.</summary>
+    public StackResult? Result { get; init; }
+
     /// <param name="released">The stack as the deployment has left it.</param>
     /// <param name="timeout">Null means no timeout.</param>
     /// <exception cref="CliException">The release has failed or was superseded.</exception>
@@ -81,6 +84,7 @@ internal sealed class ReleaseWaiter(DaemonConnection daemon, CliContext context,
         if (stack.Release is not { Origin: not ReleaseOrigin.Unspecified } release)
         {
             await WaitWithoutVerdictAsync(stack, members, ct);
+            Result?.Outcome = ReleaseState.Succeeded;
             return;
         }
 
@@ -135,6 +139,7 @@ internal sealed class ReleaseWaiter(DaemonConnection daemon, CliContext context,
         CancellationToken ct
     )
     {
+        Result?.Outcome = verdict.State;
         string subject = $"revision {stack.Revision.Number} of stack {stack.Name}";
         if (verdict.State == ReleaseState.Superseded)
         {
@@ -174,6 +179,7 @@ internal sealed class ReleaseWaiter(DaemonConnection daemon, CliContext context,
         }
         catch (CliException e)
         {
+            Result?.Outcome = ReleaseState.Failed;
             throw await FailureAsync(e.Message);
         }
         finally

@@ -17,11 +17,13 @@ internal sealed class StackConfigCommand : CliCommand
         Add(_variables);
         _profiles = Texts("--profile", "Include services of this profile (also: COMPOSE_PROFILES)");
         _skipInterpolation = Switch("--skip-interpolation", "Do not interpolate variables");
+        FormatsReport(ComposeOutput.Example);
     }
 
     protected override Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         DocumentForm form = flags.GetValue(_skipInterpolation) ? DocumentForm.WithVariables : DocumentForm.Replaced;
-        return Output.WriteAsync(StackFile.Print(Context, flags.GetValue(_file), flags.GetValue(_profiles) ?? [], form, flags.GetValue(_variables)));
+        string document = StackFile.Print(Context, flags.GetValue(_file), flags.GetValue(_profiles) ?? [], form, flags.GetValue(_variables));
+        return ComposeOutput.WriteAsync(Report, document);
     }
 }

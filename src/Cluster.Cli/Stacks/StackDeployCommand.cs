@@ -23,6 +23,7 @@ namespace Cluster.Cli.Stacks;
 /// </summary>
 internal sealed class StackDeployCommand : CliCommand
 {
+    private readonly DeployResult _result = new();
     private readonly Option<string[]> _file = StackFile.CreateOption();
     private readonly Option<string[]> _variables = StackFile.CreateVariablesOption();
     private readonly Option<string[]> _profiles;
@@ -53,6 +54,7 @@ internal sealed class StackDeployCommand : CliCommand
         _detach = Switch("--detach", "Do not wait until the services are running", "-d");
         Add(_timeout);
         _quiet = Switch("--quiet", "Suppress progress output", "-q");
+        FormatsResult("{{.Revision}} {{.Outcome}}", _result.ToJson);
         _stack = Added(new Argument<string?>("STACK") { Description = "Stack name (default: from the file)", Arity = ArgumentArity.ZeroOrOne });
         _resolveImage = Text(
             "--resolve-image", "When to resolve image digests at the registry: always (default), changed (only changed image names), never");
@@ -64,6 +66,7 @@ internal sealed class StackDeployCommand : CliCommand
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
+        _result.Name = flags.GetValue(_stack) ?? "";
         if (_git.Read(flags, Context, [_dryRun, _stopTraefik, _resolveImage, _gitAttempt]) is { } source)
         {
             await FollowAsync(source, flags, daemon, ct);
@@ -98,11 +101,12 @@ internal sealed class StackDeployCommand : CliCommand
         FollowGitRequest request = new() { Stack = StackName(flags), Source = source.ToProto() };
         Stack stack = await daemon.ChangeAsync(
             id => daemon.Git.FollowGitAsync(new FollowGitRequest(request) { RequestId = id }, daemon.Soon(ct)), ct);
+        _result.Outcome = Model.Objects.ReleaseState.Deploying;
         await Output.WriteLineAsync($"stack {stack.Name} follows {GitText.Describe(source)}");
         if (Model.Git.GitUrl.Parse(source.Url).Value is { IsSsh: false, IsHttps: false } url)
             await Context.Error.WriteLineAsync($"warning: {url.Scheme}:// does not verify the server: use SSH or HTTPS outside a trusted network");
         if (flags.GetValue(_detach)) return;
-        await new GitSyncWaiter(daemon, Context, flags.GetValue(_quiet)).WaitAsync(stack, flags.GetValue(_timeout), ct);
+        await new GitSyncWaiter(daemon, Context, flags.GetValue(_quiet)) { Result = _result }.WaitAsync(stack, flags.GetValue(_timeout), ct);
     }
 
     private async Task DeployCheckoutAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -139,6 +143,7 @@ internal sealed class StackDeployCommand : CliCommand
 
     private async Task DeployFileAsync(ComposeResult file, bool prunes, ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
+        _result.Name = file.Stack!.Name;
         file = await StackBuilder.RenameIfCloneAsync(daemon, file, flags.GetValue(_build), ct);
         Dictionary<string, string> built = await BuildAsync(file, prunes, flags, daemon, ct);
         StackSpec spec = await PinAsync(Context, file, built, flags.GetValue(_resolveImage), daemon, ct);
@@ -147,19 +152,23 @@ internal sealed class StackDeployCommand : CliCommand
         if (request.GitAttempt != 0) GitCheckout.RequireDigests(spec);
         request.TakeSnapshot = flags.GetValue(_snapshot);
         DeployStackResponse response = await daemon.DeployAsync(request, ct);
+        if (!request.DryRun) _result.Begin(response.Stack);
+        _result.Snapshot = response.Snapshot;
+        _result.Changes = [.. StackDifference.Of(response)];
         string saved = request.DryRun ? "would take a snapshot" : $"took snapshot {response.Snapshot?.Name}";
         foreach (SnapshotVolume volume in response.Snapshot?.Volumes ?? [])
             await Output.WriteLineAsync($"{saved} of volume {volume.Name} on {volume.Node}");
-        ILookup<(StackMember, string), string> fields = FieldsOf(response);
-        foreach (StackChange change in response.Changes)
+        foreach (StackDifference change in _result.Changes)
         {
             await Output.WriteLineAsync(request.DryRun ? DescribePlan(change) : Describe(change));
-            foreach (string field in fields[(change.Member, change.Name)]) await Output.WriteLineAsync("  " + field);
-            if (request.DryRun && change is { Action: StackAction.Updated, Member: StackMember.Service }
-                && !fields.Contains((change.Member, change.Name))
+            foreach (string field in change.Fields) await Output.WriteLineAsync("  " + field);
+            if (request.DryRun && change is { Action: StackAction.Updated, Member: StackMember.Service, Changes.Count: 0 }
                 && (await daemon.GetServiceAsync(change.Name, ct)).Service.ToModel().Update
                     is { IsPaused: true, IsPausedOnRequest: false })
+            {
+                _result.ResumedUpdates.Add(change.Name);
                 await Output.WriteLineAsync("  no changes, but its paused update would resume");
+            }
         }
 
         if (response.Changes.Count == 0) await Output.WriteLineAsync($"stack {spec.Name} is up to date");
@@ -173,6 +182,7 @@ internal sealed class StackDeployCommand : CliCommand
         ReleaseWaiter waiter = new(daemon, Context, flags.GetValue(_quiet))
         {
             Names = deployed,
+            Result = _result,
             Advise = () => AdviseRollbackAsync(response, daemon, ct),
         };
         await waiter.WaitAsync(response.Stack, flags.GetValue(_timeout), ct);
@@ -205,9 +215,10 @@ internal sealed class StackDeployCommand : CliCommand
         StackBuilder builder = new(Context, daemon, flags.GetValue(_quiet));
         (List<ComposeBuild> builds, Dictionary<string, string> images) =
             await builder.PlanAsync(file.Builds, flags.GetValue(_build), ct);
+        _result.Builds.AddRange(builds.Select(static build => build.Image));
         if (flags.GetValue(_dryRun))
         {
-            foreach (ComposeBuild build in builds) await Output.WriteLineAsync($"would build image {build.Image}");
+            foreach (string image in _result.Builds) await Output.WriteLineAsync($"would build image {image}");
 
             // The result of a build is unknown, so the comparison assumes the image that the service has.
             IEnumerable<Service> services =
@@ -264,25 +275,13 @@ internal sealed class StackDeployCommand : CliCommand
         return spec;
     }
 
-    /// <summary>
-    /// Returns the fields that would change in each member. Empty for a deployment that was carried out.
-    /// </summary>
-    private static ILookup<(StackMember, string), string> FieldsOf(DeployStackResponse response)
-    {
-        RevisionList list = new([], response.Files);
-        IEnumerable<StackDifference> members =
-            response.After is null ? [] : StackDifference.Between(list, response.Before?.ToModel(), response.After.ToModel());
-        return members.SelectMany(static member => member.Fields.Select(field => (member, field)))
-            .ToLookup(static line => (line.member.Member, line.member.Name), static line => line.field);
-    }
+    public static string Describe(StackDifference change) => $"{change.Action.ToString().ToLowerInvariant()} {NameOf(change)}";
 
-    public static string Describe(StackChange change) => $"{change.Action.ToString().ToLowerInvariant()} {NameOf(change)}";
-
-    public static string DescribePlan(StackChange change)
+    private static string DescribePlan(StackDifference change)
     {
         string verb = change.Action switch { StackAction.Created => "create", StackAction.Updated => "update", _ => "remove" };
         return $"would {verb} {NameOf(change)}";
     }
 
-    private static string NameOf(StackChange change) => $"{change.Member.ToString().ToLowerInvariant()} {change.Name}";
+    private static string NameOf(StackDifference change) => $"{change.Member.ToString().ToLowerInvariant()} {change.Name}";
 }

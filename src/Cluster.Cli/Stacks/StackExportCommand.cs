@@ -10,8 +10,11 @@ internal sealed class StackExportCommand : CliCommand
     private readonly Argument<string> _stack;
 
     public StackExportCommand(CliContext context)
-        : base(context, "export", "Print a stack as a Compose file: cluster stack export app > app.yml") =>
+        : base(context, "export", "Print a stack as a Compose file: cluster stack export app > app.yml")
+    {
+        FormatsReport(ComposeOutput.Example);
         _stack = One("STACK", "Stack name, id or id prefix");
+    }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
@@ -21,6 +24,6 @@ internal sealed class StackExportCommand : CliCommand
             ? " External objects must already exist: all secrets, and configs that are not plain text."
             : "";
         await Output.WriteLineAsync($"# Stack {stack.Name}, revision {stack.Revision?.Number ?? 1}.{note}");
-        await Output.WriteAsync(text);
+        await ComposeOutput.WriteAsync(Report, text);
     }
 }

@@ -23,6 +23,7 @@ internal sealed class StackLogsCommand : CliCommand
         _timestamps = Switch("--timestamps", "Show timestamps", "-t");
         _raw = Switch("--raw", "Print only the lines, without the names of tasks");
         _noTaskIds = Switch("--no-task-ids", "Do not include task ids");
+        FormatsReport("{{.Service}} {{.Message}}");
         _stack = One("STACK", "Stack name, id or id prefix, or the name of a removed stack");
         _services = Added(new Argument<string[]>("SERVICE")
         {
@@ -34,9 +35,9 @@ internal sealed class StackLogsCommand : CliCommand
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         SubscribeLogsRequest request = _search.Read(flags, Context.Time);
-        ServiceLogs logs = new(Context, daemon, new LogText(Context, flags.GetValue(_timestamps), hasDetails: false))
+        ServiceLogs logs = new(Context, daemon, new LogText(Context, Report, flags.GetValue(_timestamps), hasDetails: false))
         {
-            IsRaw = flags.GetValue(_raw),
+            IsRaw = flags.GetValue(_raw) && !Report.IsRequested,
             NoTaskIds = flags.GetValue(_noTaskIds),
             IncludesRemoved = flags.GetValue(_removed),
         };

@@ -9,6 +9,7 @@ namespace Cluster.Cli.Stacks;
 /// </summary>
 internal sealed class StackRollbackCommand : CliCommand
 {
+    private readonly RollbackResult _result = new();
     private readonly Option<int> _to;
     private readonly Option<bool> _withData;
     private readonly Option<bool> _dryRun;
@@ -33,6 +34,7 @@ internal sealed class StackRollbackCommand : CliCommand
         _detach = Switch("--detach", "Do not wait until all services are running", "-d");
         Add(_timeout);
         _quiet = Switch("--quiet", "Suppress progress output", "-q");
+        FormatsResult("{{.RestoredRevision}} {{.Outcome}}", _result.ToJson);
         _stack = One("STACK", "Stack name, id or id prefix");
     }
 
@@ -40,6 +42,7 @@ internal sealed class StackRollbackCommand : CliCommand
     {
         CheckFlags(flags);
         Stack stack = await daemon.GetStackAsync(flags.GetRequiredValue(_stack), ct);
+        _result.Name = stack.Name;
         if (flags.GetValue(_withData))
         {
             await RunWithDataAsync(stack, flags, daemon, ct);
@@ -50,7 +53,10 @@ internal sealed class StackRollbackCommand : CliCommand
             id => daemon.Control.RollbackStackAsync(
                 new RollbackStackRequest { RequestId = id, StackId = stack.Id, Revision = flags.GetValue(_to) }, daemon.Soon(ct)),
             ct);
-        foreach (StackChange change in changed.Changes) await Output.WriteLineAsync(StackDeployCommand.Describe(change));
+        if (changed.Stack is not null) _result.Begin(changed.Stack);
+        _result.RestoredRevision = changed.Stack?.Release is { RestoredRevision: > 0 and var restored } ? restored : null;
+        _result.Changes = [.. changed.Changes.Select(static change => new StackDifference(change.Member, change.Name, change.Action, []))];
+        foreach (StackDifference change in _result.Changes) await Output.WriteLineAsync(StackDeployCommand.Describe(change));
         await Output.FlushAsync(ct);
         await daemon.WarnAsync(changed.Warnings);
         await Git.GitText.NotePauseAsync(Context, changed.Stack);
@@ -66,7 +72,7 @@ internal sealed class StackRollbackCommand : CliCommand
                 $"nothing to roll back: stack {stack.Name} already matches that revision; "
                     + $"'cluster stack history {stack.Name}' shows its revisions, and --to REVISION restores another");
         if (flags.GetValue(_detach)) return;
-        await new ReleaseWaiter(daemon, Context, isUnchanged || flags.GetValue(_quiet))
+        await new ReleaseWaiter(daemon, Context, isUnchanged || flags.GetValue(_quiet)) { Result = _result }
             .WaitAsync(changed.Stack ?? stack, flags.GetValue(_timeout), ct);
     }
 
@@ -82,7 +88,7 @@ internal sealed class StackRollbackCommand : CliCommand
 
     private async Task RunWithDataAsync(Stack stack, ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
-        DataRollbackClient run = new(Context, daemon, stack)
+        DataRollbackClient run = new(Context, daemon, stack, _result)
         {
             IsForced = flags.GetValue(_yes),
             IsQuiet = flags.GetValue(_quiet),
@@ -102,7 +108,8 @@ internal sealed class StackRollbackCommand : CliCommand
         else
         {
             Stack released = await run.RollBackAsync(flags.GetValue(_to), ct);
-            if (!flags.GetValue(_detach)) await new ReleaseWaiter(daemon, Context, run.IsQuiet).WaitAsync(released, run.Timeout, ct);
+            ReleaseWaiter waiter = new(daemon, Context, run.IsQuiet) { Result = _result };
+            if (!flags.GetValue(_detach)) await waiter.WaitAsync(released, run.Timeout, ct);
         }
 
         if (!flags.GetValue(_detach)) await run.WaitForReplicasAsync(ct);

@@ -88,14 +88,17 @@ internal sealed class TaskTopCommand : CliCommand
     private readonly Argument<string> _task;
 
     public TaskTopCommand(CliContext context)
-        : base(context, "top", "Show the processes in the container of a task, on any node") => _task = One("TASK", ExecCall.TaskForm);
+        : base(context, "top", "Show the processes in the container of a task, on any node")
+    {
+        FormatsReport(ProcessList.Example);
+        _task = One("TASK", ExecCall.TaskForm);
+    }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
-        ExecStart start = new() { TaskId = flags.GetRequiredValue(_task), ListProcesses = true };
         try
         {
-            ExitCode = await ExecCall.RunAsync(Context, daemon, isLocal: false, start, static _ => { }, ct);
+            ExitCode = await ProcessList.WriteAsync(Context, Report, daemon, new(IsLocal: false, flags.GetRequiredValue(_task)), ct);
         }
         catch (Grpc.Core.RpcException e) when (e.StatusCode == Grpc.Core.StatusCode.PermissionDenied && daemon.IsRemote)
         {

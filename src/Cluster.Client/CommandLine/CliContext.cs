@@ -6,7 +6,7 @@ using Cluster.Model.Validation;
 namespace Cluster.Client.CommandLine;
 
 /// <summary>A command's access to the outside world. Tests supply their own.</summary>
-internal sealed class CliContext
+internal sealed record CliContext
 {
     public const string SocketVariable = "CLUSTER_SOCKET";
     public const string DefaultSocket = "/run/cluster/clusterd.sock";
@@ -81,6 +81,9 @@ internal sealed class CliContext
 
     /// <summary>Whether the daemon is installed. If not, this machine has only the CLI and is not a node.</summary>
     public Func<bool> IsDaemonInstalled { get; init; } = static () => true;
+
+    /// <summary>Returns a context that prints everything to standard error, which leaves standard output to a report.</summary>
+    public CliContext WithOutputOnError() => this with { RawOutput = RawError, OpenOutput = OpenError };
 
     /// <summary>
     /// Truncates a progress line so that it does not wrap on a terminal, because cursor movement counts lines.

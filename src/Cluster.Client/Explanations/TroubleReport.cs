@@ -17,12 +17,18 @@ internal sealed class TroubleReport(DaemonConnection daemon, TimeProvider time)
     /// <param name="trouble">The problem to report.</param>
     /// <param name="withOutput">Whether to include the program's last lines.</param>
     /// <param name="ct">Cancels the call.</param>
-    public async Task<IReadOnlyList<string>> TellAsync(TaskDiagnosis trouble, bool withOutput, CancellationToken ct)
+    public async Task<IReadOnlyList<string>> TellAsync(TaskDiagnosis trouble, bool withOutput, CancellationToken ct) =>
+        Tell(await ReadAsync(trouble, withOutput, ct));
+
+    public async Task<TaskTrouble> ReadAsync(TaskDiagnosis trouble, bool withOutput, CancellationToken ct) => new(
+        trouble,
+        trouble.Describe(ClusterTime.FromUtc(time.GetUtcNow())),
+        withOutput && trouble.Ended is { } ended ? await LastLines.OfAsync(daemon, ended, ct) : []);
+
+    public IReadOnlyList<string> Tell(TaskTrouble trouble)
     {
-        List<string> lines = [$"{trouble.Name}: {trouble.Describe(ClusterTime.FromUtc(time.GetUtcNow()))}"];
-        if (withOutput && trouble.Ended is { } ended)
-            lines.AddRange((await LastLines.OfAsync(daemon, ended, ct)).Select(static line => "    " + line));
-        if (trouble.Advice() is { } advice && _advice.Add(advice)) lines.Add("  " + advice);
+        List<string> lines = [$"{trouble.Diagnosis.Name}: {trouble.Summary}", .. trouble.Output.Select(static line => "    " + line)];
+        if (trouble.Diagnosis.Advice() is { } advice && _advice.Add(advice)) lines.Add("  " + advice);
         return lines;
     }
 
@@ -53,3 +59,6 @@ internal sealed class TroubleReport(DaemonConnection daemon, TimeProvider time)
             await context.Error.WriteLineAsync($"and {troubles.Length - MostBelowAList} more: 'cluster explain SERVICE' shows those of one service");
     }
 }
+
+/// <summary>The problem of a task, with the last lines of its program if they were read.</summary>
+internal sealed record TaskTrouble(TaskDiagnosis Diagnosis, string Summary, IReadOnlyList<string> Output);

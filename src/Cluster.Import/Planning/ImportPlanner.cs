@@ -47,7 +47,10 @@ internal sealed class ImportPlanner(ImportSession session, SourceState source, T
             session.Options.Successors,
             earlier?.Successors
         );
-        await session.PrintAsync("nodes", nodes.Describe().Lines);
+        Findings ofNodes = nodes.Describe();
+        session.Report.Nodes = [.. source.Nodes.Select(old => (old.Name, nodes.Successors[old.Id]))];
+        session.Report.NodeDifferences = ofNodes.Differences;
+        await session.PrintAsync("nodes", ofNodes.Lines);
 
         BindSources binds = new(source, nodes, session.Options.AcceptedBinds);
         List<ImportPlan> plans = [];
@@ -64,6 +67,7 @@ internal sealed class ImportPlanner(ImportSession session, SourceState source, T
             CheckVolumeCounts(plan, plans);
             CheckTraefikFiles(plan, stacks);
             await CheckAsync(plan, ct);
+            session.Report.Steps.Add(new(ImportAction.Import, plan.Record, plan.Findings));
             await session.PrintAsync($"import {plan.Record.Name}", plan.Findings.Lines);
         }
 
@@ -71,6 +75,7 @@ internal sealed class ImportPlanner(ImportSession session, SourceState source, T
             string left in LeftBehind([.. selected, .. staying]).Concat(staying.Select(static stack => stack.Spec.Name))
         )
         {
+            session.Report.NotImported.Add(left);
             await session.PrintAsync($"not imported: {left}");
         }
 

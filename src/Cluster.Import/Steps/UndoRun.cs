@@ -25,7 +25,9 @@ internal sealed class UndoRun(ImportSession session, ImportRecord record, Source
 
         if (record.StartedAt is not { } started)
         {
-            await session.PrintAsync(
+            await session.PrintStepAsync(
+                ImportAction.Undo,
+                record,
                 $"undo {record.Name}",
                 ["the new services never started, so the old ones lack no writes", .. await _files.PlanAsync(ct)]
             );
@@ -55,7 +57,7 @@ internal sealed class UndoRun(ImportSession session, ImportRecord record, Source
                 ? "the new services are removed, with the networks, secrets and configs of their stack; their volumes stay"
                 : $"the new services may keep running: {_clusterFailure}"
         );
-        await session.PrintAsync($"undo {record.Name}", lines);
+        await session.PrintStepAsync(ImportAction.Undo, record, $"undo {record.Name}", lines);
     }
 
     public async Task RunAsync(CancellationToken ct)

@@ -56,6 +56,10 @@ public sealed class AlertCommandTests : IAsyncLifetime
 
         _server.Respond = static request => RecordingServer.Response(404, $"no {request.Path}");
         Assert.Equal(new(1, "", "cluster: ops: HTTP 404 Not Found (no /***)\n"), await RunAsync("test ops"));
+        Cli.Reports.JsonOutput.AssertHas(
+            """{"Name": "ops", "Delivered": false, "Response": "no /***", "Error": "HTTP 404 Not Found"}""",
+            Assert.Single(Cli.Reports.JsonOutput.Objects(await RunAsync("test ops --format json"), exitCode: 1))
+        );
         Assert.Equal("failing|HTTP 404 Not Found\n", (await RunAsync("ls --format {{.State}}|{{.Error}}")).Output);
         await using RpcChannel channel = _manager.Connect(_manager.ManagerCertificate);
         string listed = (await new Alerting.AlertingClient(channel).ListAlertsAsync(new())).ToString();

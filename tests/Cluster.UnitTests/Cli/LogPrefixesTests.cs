@@ -31,7 +31,7 @@ public sealed class LogPrefixesTests
                 }
             );
 
-            Assert.Equal($"web.{number}@w{number}    | ", await prefixes.OfAsync(line, CancellationToken.None));
+            Assert.Equal($"web.{number}@w{number}    | ", (await prefixes.OfAsync(line, CancellationToken.None)).Prefix);
         }
     }
 }

@@ -31,7 +31,7 @@ internal static class ReportSamples
         JsonObject production = new() { ["Unprotected"] = UnprotectedList.ToJson(Fill(new V1.ListUnprotectedResponse())) };
         yield return ("doctor --production", production);
         yield return ("explain --without", ForecastJson.Of(Fill(new V1.FailureForecast())));
-        yield return ("route logs", JsonNode.Parse(RouteLogFormat.Parse("json")(new V1.RouteLogEntry()))!);
+        yield return ("route logs", RouteLogFormat.ToJson(new V1.RouteLogEntry()));
         yield return ("stack git status", GitStatusOf(random.Next<GitSync>()));
     }
 

@@ -31,6 +31,20 @@ public sealed class ImportPlanTests
     }
 
     [Fact]
+    public void The_JSON_keeps_obstacles_apart_from_actions()
+    {
+        _scene.Source = _scene.Source with { ShiftingNodes = [B] };
+        ImportPlan plan = _scene.Plan();
+        Cluster.Import.ImportReport report = new() { Steps = { new(Cluster.Import.ImportAction.Import, plan.Record, plan.Findings) } };
+
+        JsonNode step = Cluster.Cli.Import.ImportJson.Of(report)["Steps"]![0]!;
+
+        Cli.Reports.JsonOutput.AssertHas("""{"Action": "import", "Volumes": [{"Node": "w1"}]}""", step);
+        Assert.Contains("userns-remap", (string?)Assert.Single(step["Obstacles"]!.AsArray()), StringComparison.Ordinal);
+        Assert.Equal(plan.Findings.Actions, step["Details"]!.AsArray().Select(static line => (string)line!));
+    }
+
+    [Fact]
     public void Refuses_data_whose_owners_are_shifted()
     {
         _scene.Source = _scene.Source with { ShiftingNodes = [A] };

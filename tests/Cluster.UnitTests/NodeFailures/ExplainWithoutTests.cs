@@ -41,7 +41,7 @@ public sealed class ExplainWithoutTests
     [Theory]
     [InlineData("explain --without w1", "runs an older version")]
     [InlineData("explain --without w1 --nodes", "--nodes cannot be combined with --without")]
-    [InlineData("explain --format json web", "--format requires --without")]
+    [InlineData("explain --format yaml web", "is not text, json or a template")]
     [InlineData("explain", "name a SERVICE")]
     public async Task Says_why_it_refuses(string command, string error)
     {

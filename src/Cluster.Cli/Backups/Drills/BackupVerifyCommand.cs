@@ -19,6 +19,7 @@ internal sealed class BackupVerifyCommand : CliCommand
     private readonly ScheduleFlags _schedule = new(isUpdate: false);
     private readonly Option<string> _name;
     private readonly Option<string> _remove;
+    private DrillStatus? _result;
 
     public BackupVerifyCommand(CliContext context)
         : base(
@@ -39,6 +40,7 @@ internal sealed class BackupVerifyCommand : CliCommand
             "Name of the drill (default: its stacks, joined by '-', or 'all'); alone, it runs that drill with its stored settings"
         );
         _remove = Text("--remove", "Remove the drill of this name, with its schedule, its result and its clones");
+        FormatsResult("{{.Result}} {{.Backup}}", () => DrillJson.Of(_result));
     }
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
@@ -57,6 +59,7 @@ internal sealed class BackupVerifyCommand : CliCommand
 
             ServiceRecord drill = await jobs.FindAsync(removed, ct) ?? throw NoSuchDrill(removed);
             await jobs.RemoveAsync(drill, ct);
+            _result = new DrillStatus(drill with { Spec = drill.Spec with { Schedule = null }, Job = new() }, Run: null);
             return;
         }
 
@@ -72,7 +75,8 @@ internal sealed class BackupVerifyCommand : CliCommand
         ServiceRecord? present = await jobs.FindAsync(name, ct);
         if (job.Schedule is not null)
         {
-            DrillStatus.Print(Context, await jobs.StoreAsync(present, job, runsNow: false, ct));
+            _result = DrillStatus.Of(await jobs.StoreAsync(present, job, runsNow: false, ct));
+            _result.Print(Context, Output);
             await Output.WriteLineAsync($"\nTo run it now: cluster backup verify --name {name}");
             return;
         }
@@ -147,7 +151,7 @@ internal sealed class BackupVerifyCommand : CliCommand
             throw new CliException($"drills and {restore}");
         }
 
-        RunFollower follower = new(daemon, Context, "drill");
+        RunFollower follower = new(daemon, Context, "drill") { OnEnd = (ended, run) => _result = new DrillStatus(ended, run) };
         if (present is not null)
         {
             await follower.WaitUntilIdleAsync(present, ct);

@@ -4,9 +4,15 @@ using Cluster.Model.Objects;
 namespace Cluster.Cli.Backups.Scheduling;
 
 /// <summary><c>backup run</c>: starts a run of the scheduled job, and shows its output until it has ended.</summary>
-internal sealed class BackupRunCommand(CliContext context)
-    : CliCommand(context, "run", "Make a backup now, with the settings of the schedule, and wait for it")
+internal sealed class BackupRunCommand : CliCommand
 {
+    private BackupCompletion? _completion;
+    private JobRun? _run;
+
+    public BackupRunCommand(CliContext context)
+        : base(context, "run", "Make a backup now, with the settings of the schedule, and wait for it") =>
+        FormatsResult("{{.ID}}", DescribeResult);
+
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         ServiceRecord job = await BackupSchedule.RequireJobAsync(daemon, ct);
@@ -24,9 +30,21 @@ internal sealed class BackupRunCommand(CliContext context)
         );
     }
 
+    private JsonObject DescribeResult()
+    {
+        JsonObject json = BackupJson.Of(_run);
+        json["ID"] = _completion?.Id ?? "";
+        json["HasOmissions"] = _completion?.HasOmissions;
+        return json;
+    }
+
     private async Task BackUpAsync(DaemonConnection daemon, ServiceRecord job, CancellationToken ct)
     {
-        RunFollower follower = new(daemon, Context, "backup");
+        RunFollower follower = new(daemon, Context, "backup")
+        {
+            OnOutput = line => _completion = BackupCompletion.FromLine(line) ?? _completion,
+            OnEnd = (_, run) => _run = run,
+        };
         await follower.WaitUntilIdleAsync(job, ct);
         string id = job.Id.ToString();
         job = (

@@ -5,15 +5,17 @@ using Cluster.Backups.Volumes;
 using Cluster.Client.Explanations;
 using Cluster.Model.Objects;
 using Cluster.Model.Time;
-using JobRun = Cluster.Model.Objects.JobRun;
 using JobRunState = Cluster.Model.States.JobRunState;
 
 namespace Cluster.Cli.Backups.Scheduling;
 
 /// <summary><c>backup status</c>: shows the schedule, and how its last run has ended.</summary>
-internal sealed class BackupStatusCommand(CliContext context)
-    : CliCommand(context, "status", "Show the backup schedule, and the results of its last run and of the drills")
+internal sealed class BackupStatusCommand : CliCommand
 {
+    public BackupStatusCommand(CliContext context)
+        : base(context, "status", "Show the backup schedule, and the results of its last run and of the drills") =>
+        FormatsReport("{{.LastSuccessAt}}");
+
     public static async Task PrintSettingsAsync(TextWriter output, ServiceRecord job)
     {
         BackupSchedule schedule = BackupSchedule.Of(job.Spec);
@@ -44,15 +46,12 @@ internal sealed class BackupStatusCommand(CliContext context)
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
-        await PrintBackupAsync(daemon, ct);
-        foreach (ServiceRecord drill in await new DrillJobs(daemon, Context).ListAsync(ct))
-        {
-            await Output.WriteLineAsync();
-            DrillStatus.Print(Context, drill);
-        }
+        BackupStatus status = await ReadAsync(daemon, ct);
+        status = status with { Drills = [.. (await new DrillJobs(daemon, Context).ListAsync(ct)).Select(DrillStatus.Of)] };
+        await (Report.IsRequested ? Report.WriteAsync(BackupJson.Of(status)) : PrintAsync(status));
     }
 
-    private async Task PrintBackupAsync(DaemonConnection daemon, CancellationToken ct)
+    private static async Task<BackupStatus> ReadAsync(DaemonConnection daemon, CancellationToken ct)
     {
         TeamAccess? team = await TeamAccess.ReadAsync(daemon, volume: "", ct);
         ServiceRecord job = team is null
@@ -61,34 +60,47 @@ internal sealed class BackupStatusCommand(CliContext context)
                 ?? throw new CliException(
                     "the cluster has no scheduled backup: ask an administrator, or use 'cluster volume backup create --to REPOSITORY'"
                 );
-        JobRun? last = job.Job?.Present;
-        JobRun? success = job.Job?.Runs.LastOrDefault(static run => run.State == JobRunState.Completed);
-        await PrintSettingsAsync(Output, job);
-        await PrintAsync(
-            Output,
-            "Last run",
-            last is null ? "none" : $"{Describe(last.StartedAt)}: {Describe(last.State)}"
-        );
-        await PrintAsync(Output, "Last success", success is null ? "none" : Describe(success.EndedAt));
-        await DataReport.PrintOmissionsAsync(daemon, Output, BackupSchedule.Of(job.Spec).Scope, ct);
+        BackupStatus status = new(job, await DataReport.ReadLeftOutAsync(daemon, BackupSchedule.Of(job.Spec).Scope, ct));
         if (await FindRestoreAsync(daemon, ct) is { } restore)
         {
-            await PrintAsync(Output, "Problem", restore);
-            return;
+            return status with { Problem = restore };
         }
 
         List<TaskRecord> tasks = await daemon.ListTasksAsync(job.Id.ToString(), "", ct);
-        if (last?.State == JobRunState.Completed || tasks.MaxBy(static one => one.Meta.CreatedVersion) is not { } task)
+        if (status.LastRun?.State == JobRunState.Completed || tasks.MaxBy(static one => one.Meta.CreatedVersion) is not { } task)
         {
-            return;
+            return status;
         }
 
         IReadOnlyList<string> lines = task.Status.ExitCode is null ? [] : await LastLines.OfAsync(daemon, task, ct);
         string problem = lines.Count > 0 ? lines[^1] : task.Status.Error;
-        if (problem.Length > 0)
+        return status with { Problem = problem, IsProblemLogged = problem.Length > 0 };
+    }
+
+    private async Task PrintAsync(BackupStatus status)
+    {
+        await PrintSettingsAsync(Output, status.Job);
+        await PrintAsync(Output, "Last run", status.LastRun is { } last ? $"{Describe(last.StartedAt)}: {Describe(last.State)}" : "none");
+        await PrintAsync(Output, "Last success", status.LastSuccess is { } success ? Describe(success.EndedAt) : "none");
+        foreach (string line in status.LeftOut.Lines)
         {
-            await PrintAsync(Output, "Problem", problem);
-            await Output.WriteLineAsync($"'cluster service logs {job.Spec.Name}' shows the whole output.");
+            await Output.WriteLineAsync(line);
+        }
+
+        if (status.Problem.Length > 0)
+        {
+            await PrintAsync(Output, "Problem", status.Problem);
+        }
+
+        if (status.IsProblemLogged)
+        {
+            await Output.WriteLineAsync($"'cluster service logs {status.Job.Spec.Name}' shows the whole output.");
+        }
+
+        foreach (DrillStatus drill in status.Drills)
+        {
+            await Output.WriteLineAsync();
+            drill.Print(Context, Output);
         }
     }
 

@@ -38,6 +38,39 @@ public sealed class RestorePlanTests
     }
 
     [Fact]
+    public void The_text_and_the_JSON_show_the_same_plan()
+    {
+        _old.AddService("db", "data", 1, "node.hostname==w1");
+        RestorePlan plan = Plan([Manager("a")]);
+        SavedState state = _old.Save();
+        string[] tags = [ClusterBackup.IdTag + "b1", ClusterBackup.TagOfFile(ClusterBackup.StateFile)];
+        DateTimeOffset noon = new(2026, 3, 1, 12, 0, 0, TimeSpan.Zero);
+        BackupCatalog catalog = new([new("state", BackupCatalog.Host, noon, tags), new("snapshot-1", "data", noon.AddDays(-1), ["size=2500"])]);
+        RestoreSource source = new(catalog.Backups[0], state, new(1, [plan.Volumes[0].Volume], [], []), catalog);
+        using StringWriter text = new();
+        RestoreResult result = new();
+        RestoreReport report = new(new() { RawOutput = text, RawError = TextWriter.Null }, source, result);
+
+        report.PrintBackup();
+        report.PrintPlan(plan, state.Services);
+
+        Assert.EndsWith(
+            "  volume data of w1 (2.5kB) -> a, from an earlier backup of 2026-02-28 12:00 UTC\n"
+                + "  service db: node.hostname==w1 -> node.hostname==a\n",
+            text.ToString(),
+            StringComparison.Ordinal
+        );
+        Reports.JsonOutput.AssertHas(
+            """
+            {"ID": "b1", "TakenAt": "2026-03-01T12:00:00.0000000Z", "Nodes": [{"To": "a"}, {"To": "a"}, {"To": "a"}], "Obstacles": [],
+             "Volumes": [{"Name": "data", "From": "w1", "To": "a", "Bytes": 2500, "EarlierBackupAt": "2026-02-28T12:00:00.0000000Z"}],
+             "Constraints": [{"Service": "db", "Before": ["node.hostname==w1"], "After": ["node.hostname==a"]}]}
+            """,
+            Cluster.Cli.Backups.Restoring.RestoreJson.Of(result)
+        );
+    }
+
+    [Fact]
     public void A_volume_goes_to_a_node_that_meets_its_constraints_rather_than_to_a_namesake()
     {
         _old.AddService("db", "data", 1, "node.role==worker", "node.hostname==w1");

@@ -16,12 +16,16 @@ internal sealed class FakeExec : Exec.ExecBase
 
     public string Error { get; set; } = "";
 
+    public string Output { get; set; } = "";
+
     public override async Task Run(
         IAsyncStreamReader<ExecInput> requestStream, IServerStreamWriter<ExecOutput> responseStream, ServerCallContext context)
     {
         await requestStream.MoveNext(context.CancellationToken);
         Asked = requestStream.Current.Start;
         await responseStream.WriteAsync(new ExecOutput { Stderr = ByteString.CopyFromUtf8($"in {Asked.TaskId}\n") }, context.CancellationToken);
+        if (Output.Length > 0)
+            await responseStream.WriteAsync(new ExecOutput { Stdout = ByteString.CopyFromUtf8(Output) }, context.CancellationToken);
         while (Asked.Interactive && await requestStream.MoveNext(context.CancellationToken) && !requestStream.Current.End)
         {
             ByteString answer = ByteString.CopyFromUtf8(requestStream.Current.Data.ToStringUtf8().ToUpperInvariant());

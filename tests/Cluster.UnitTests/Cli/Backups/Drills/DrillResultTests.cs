@@ -83,7 +83,7 @@ public sealed class DrillResultTests
     private string Status()
     {
         using StringWriter text = new();
-        DrillStatus.Print(new CliContext { RawOutput = text, RawError = text }, Job);
+        DrillStatus.Of(Job).Print(new CliContext { RawOutput = text, RawError = text }, text);
         return text.ToString();
     }
 

@@ -31,16 +31,6 @@ make_package "$CLUSTER_PROGRAMS" "$work/shared/package" >/dev/null
 
 address_of() { ssh -F "$work/shared/ssh_config" -G "$1" </dev/null | sed -n 's/^hostname //p'; }
 
-# make_disk_host NAME NUMBER
-make_disk_host() {
-    local directory
-    for directory in state docker; do
-        mkdir -p {"$disk","$work"}/"$1/$directory"
-        mount --bind {"$disk","$work"}/"$1/$directory"
-    done
-    make_host "$@"
-}
-
 # make_docker_host NAME NUMBER [testing]: it has the images postgres:15 and python:3, and reaches no registry.
 # Its Docker is that of Debian 12, or that of Debian testing with the containerd image store.
 make_docker_host() {

@@ -11,6 +11,7 @@ public sealed class LongestFirst : ITestCollectionOrderer
         Import.ImportTests.Collection,
         QuorumLabCollection.Name, StackLabCollection.Name, ManualLabCollection.Name, ReleaseLabCollection.Name, ClientLabCollection.Name,
         Volumes.VolumeLabCollection.Name, Routes.RouteLabCollection.Name, SmallLabCollection.Name, Ssh.SshTests.Collection,
+        Tour.GuideTests.Collection,
         Of<Recovery.BackupFailureTests>(), Problems.ProblemAlertTests.Name, Of<Recovery.DisasterRecoveryTests>(), Of<Recovery.RestoreDrillTests>(),
         Scopes.TeamDataTests.Name, Doctor.DoctorTests.Name, ImageLabCollection.Name, Tour.QuickStartTests.Collection,
         Of<Tour.Ipv6LabTests>(), Of<Network.DriverContractTests>(), Of<Network.FastPathContractTests>(),

@@ -96,6 +96,16 @@ make_host() {
     soon test -s "$host/upper/var/log/sshd.log"
 }
 
+# make_disk_host NAME NUMBER: a host whose data is on a real disk.
+make_disk_host() {
+    local directory
+    for directory in state docker; do
+        mkdir -p {"$disk","$work"}/"$1/$directory"
+        mount --bind {"$disk","$work"}/"$1/$directory"
+    done
+    make_host "$@"
+}
+
 # keep_running DIRECTORY NUMBER: starts the host again after each reboot.
 keep_running() {
     while unshare --mount --propagation private --net --uts --pid --fork "$tests/host-init" "$@"; do

@@ -18,7 +18,9 @@ public sealed class GuideTests
     [Fact]
     public void The_guide_has_few_words()
     {
-        int words = Pages.Sum(static page => Sources.Read(page).Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries).Length);
+        int words = Pages.Sum(static page =>
+            Sources.Read(page).Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries).Length
+        );
 
         Assert.InRange(words, 1, MaxWords);
     }
@@ -26,7 +28,9 @@ public sealed class GuideTests
     [Fact]
     public void The_overview_has_only_commands_that_the_lab_test_runs()
     {
-        IEnumerable<string> tested = Pages.SelectMany(static page => CommandsIn(page, "sh").Concat(CommandsIn(page, "console")));
+        IEnumerable<string> tested = Pages.SelectMany(static page =>
+            CommandsIn(page, "sh").Concat(CommandsIn(page, "console"))
+        );
         string[] shown = [.. CommandsIn(Overview, "bash")];
 
         Assert.NotEmpty(shown);
@@ -35,7 +39,10 @@ public sealed class GuideTests
 
     /// <summary>The lines of a page's blocks in one language, without prompts and comments.</summary>
     private static IEnumerable<string> CommandsIn(string page, string language) =>
-        Sources.Read(page).Split($"```{language}\n").Skip(1)
+        Sources
+            .Read(page)
+            .Split($"```{language}\n")
+            .Skip(1)
             .SelectMany(static block => block.Split("```")[0].Split('\n'))
             .Select(static line => line.TrimStart('$', ' '))
             .Where(static line => line.Length > 0 && !line.StartsWith('#'));

@@ -2,6 +2,7 @@ using Cluster.Api.V1;
 using Cluster.Cli.Tasks;
 using Cluster.Client.Doctor;
 using Cluster.Client.Nodes;
+using Cluster.Client.Volumes;
 using Cluster.Model.Objects;
 using Cluster.Model.Volumes;
 using Grpc.Core;
@@ -139,6 +140,8 @@ internal sealed class NodeRemoveCommand : CliCommand
         {
             Node node = (await daemon.CallAsync(() => daemon.Control.GetNodeAsync(new GetNodeRequest { Node = name }, daemon.Soon(ct)))).Node;
             IReadOnlyList<VolumeClaim> kept = await WaitingServices.ListAsync(daemon, new ListVolumeClaimsRequest { Node = node.Id }, ct);
+            string[] replicated = kept.Count == 0 ? [] : await FindReplicatedAsync(daemon, node, ct);
+            kept = [.. kept.Where(claim => !replicated.Contains(claim.Volume))];
             string? labels = LostLabels.AtRemoval(node, [.. await daemon.ListNodesAsync(ct)]);
             await daemon.ChangeAsync(
                 id => daemon.Control.RemoveNodeAsync(
@@ -146,6 +149,8 @@ internal sealed class NodeRemoveCommand : CliCommand
                 ct);
             await Output.WriteLineAsync(name);
             await Output.FlushAsync(ct);
+            foreach (string volume in replicated)
+                await Context.Error.WriteLineAsync($"volume {volume} has a replica: 'cluster volume inspect {volume}' shows its failover");
             await WaitingServices.TellAsync(
                 Context, kept, $"stays on the disk of {node.Spec.Name}: its tasks wait until the machine rejoins as {node.Spec.Name}",
                 isRemoved: true);
@@ -154,6 +159,14 @@ internal sealed class NodeRemoveCommand : CliCommand
             if (labels is not null) await Context.Error.WriteLineAsync(labels);
         }
     }
+
+    /// <summary>Advice to restore or release these volumes would discard the newer data of their replicas.</summary>
+    private static async Task<string[]> FindReplicatedAsync(DaemonConnection daemon, Node node, CancellationToken ct) =>
+    [
+        .. from state in await VolumeMoves.ListAsync(daemon, new() { Node = node.Id }, ct) ?? []
+           where state.Volume.Holders.Any(static holder => holder.Copy is not null)
+           select state.Volume.Name,
+    ];
 }
 
 /// <summary><c>node ps</c>: lists the tasks on nodes.</summary>

@@ -21,6 +21,7 @@ internal sealed class NodeUpdateCommand : CliCommand
     private readonly Option<bool> _dryRun;
     private readonly Option<bool> _yes;
     private readonly Argument<string?> _node;
+    private IReadOnlyList<string> _effects = [];
 
     public NodeUpdateCommand(CliContext context)
         : base(context, "update", "Update a node: drain it, or set labels for --constraint node.labels.KEY==VALUE. Without NODE: "
@@ -36,6 +37,7 @@ internal sealed class NodeUpdateCommand : CliCommand
         _settings = new(this, ClusterSpecSettings.Table);
         _dryRun = Switch("--dry-run", "Without NODE: check the settings and show their effects, but change nothing");
         _yes = Switch("--yes", "With --production: do not prompt for confirmation", "-y");
+        FormatsResult("{{json .Effects}}", () => new() { ["Effects"] = JsonText.Of(_effects) });
         ValueNotNeededSince(NodeInitCommand.SnapshotsBySize, "--max-snapshots", "--snapshot-interval");
         _node = Added(new Argument<string?>("NODE")
         {
@@ -69,16 +71,16 @@ internal sealed class NodeUpdateCommand : CliCommand
 
     private async Task UpdateClusterAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
+        SettingSwitches switches = SettingSwitches.Of(_settings, flags);
+        if (flags.GetValue(_dryRun) || switches.Production is not null) _effects = await SettingsPreview.ReadAsync(daemon, Change, ct);
         if (flags.GetValue(_dryRun))
         {
-            await SettingsPreview.WriteAsync(Output, await SettingsPreview.ReadAsync(daemon, Change, ct));
+            await SettingsPreview.WriteAsync(Output, _effects);
             await Output.WriteLineAsync("The settings are valid. Nothing was changed.");
             return;
         }
 
-        SettingSwitches switches = SettingSwitches.Of(_settings, flags);
-        if (switches.Production is not null)
-            await SettingsPreview.ConfirmAsync(Context, Output, await SettingsPreview.ReadAsync(daemon, Change, ct), flags.GetValue(_yes), ct);
+        await SettingsPreview.ConfirmAsync(Context, Output, _effects, flags.GetValue(_yes), ct);
         await ClusterChange.ApplyAsync(daemon, Change, ct);
         await Output.WriteLineAsync("Cluster updated.");
         await switches.FollowUpAsync(Context, daemon, Output, flags.GetValue(_timeout), ct);

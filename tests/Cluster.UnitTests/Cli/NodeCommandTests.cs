@@ -285,6 +285,16 @@ public sealed class NodeCommandTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Advises_no_restore_for_a_replicated_volume_of_a_removed_node()
+    {
+        _daemon.Control.Claims.Add(Records.Claim("db", "data"));
+        _daemon.Control.VolumeStates.Enqueue(new() { Volume = new() { Name = "data", Holders = { new VolumeHolder { Copy = new() } } } });
+        CliResult result = await _daemon.RunAsync("node", "rm", "w1");
+        Assert.StartsWith("volume data has a replica: 'cluster volume inspect data' shows its failover\n", result.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain("--release-volumes", result.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Names_the_data_of_a_removed_node_that_no_service_mounts()
     {
         _daemon.Control.Claims.Add(Records.Claim("db", "old"));

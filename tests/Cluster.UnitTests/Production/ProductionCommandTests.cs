@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Cluster.Api.Codec;
 using Cluster.Api.V1;
 using Cluster.Backups.Catalog;
@@ -44,8 +45,9 @@ public sealed class ProductionCommandTests : IAsyncLifetime
     [Fact]
     public async Task Turns_on_encryption_and_copies_in_the_same_change()
     {
-        await _daemon.OkAsync("node", "update", "--production", "--dry-run");
+        CliResult result = await _daemon.RunAsync("node", "update", "--production", "--dry-run", "--format", "json");
 
+        Assert.Equal(Effect, (string?)JsonNode.Parse(result.Output)!["Effects"]![0]);
         UpdateClusterRequest sent = Assert.Single(Sent);
         Assert.True(sent is { DryRun: true, Spec: { Production: true, EncryptTraffic: true, VolumeCopies: 2 } });
     }

@@ -56,15 +56,12 @@ public sealed class FormatCoverageTests
         "help",
     ];
 
-    /// <summary>Its plan is text. <c>node settings apply --dry-run</c> has that of the same settings as JSON.</summary>
-    private static readonly string[] Exempt = ["node update"];
-
     private readonly (string Path, Command Command)[] _commands;
 
     public FormatCoverageTests()
     {
         CliContext context = new() { RawOutput = TextWriter.Null, RawError = TextWriter.Null };
-        _commands = [.. RunnableBelow(CliRoot.Create(context), "").Where(static one => !Exempt.Contains(one.Path))];
+        _commands = [.. RunnableBelow(CliRoot.Create(context), "")];
     }
 
     [Fact]

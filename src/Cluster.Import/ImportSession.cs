@@ -22,7 +22,12 @@ internal sealed record ImportSession(
     public ImportReport Report { get; init; } = new();
 
     /// <summary>Adds what happens to stacks of the journal to the report, and prints it.</summary>
-    public Task PrintStepAsync(ImportAction action, ImportRecord record, string title, params IEnumerable<string> details)
+    public Task PrintStepAsync(
+        ImportAction action,
+        ImportRecord record,
+        string title,
+        params IEnumerable<string> details
+    )
     {
         Findings findings = new();
         findings.Actions.AddRange(details);

@@ -106,7 +106,9 @@ internal sealed class ClusterSetup(CliContext context, SetupOptions options, Ini
         ClusterSpec kept = (await _managers.GetClusterAsync(ct)).Spec;
         if (request.Spec.Production && !kept.Production)
         {
-            _problems.Add("that cluster has no production defaults: leave out --production, and run 'cluster node update --production' afterwards");
+            _problems.Add(
+                "that cluster has no production defaults: leave out --production, and run 'cluster node update --production' afterwards"
+            );
         }
 
         return kept;

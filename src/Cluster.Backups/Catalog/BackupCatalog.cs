@@ -43,8 +43,7 @@ internal sealed class BackupCatalog(IReadOnlyList<VolumeBackup> snapshots)
             throw new CliException($"the repository has backups of several clusters: choose one with --backup; {List}");
         }
 
-        ClusterBackup newest =
-            Backups.LastOrDefault(static backup => backup.IsComplete)
+        ClusterBackup newest = Backups.LastOrDefault(static backup => backup.IsComplete)
             ?? throw new CliException($"no backup in the repository is complete: choose one with --backup; {List}");
         if (FindConcurrent(newest) is not { } other)
         {

@@ -13,7 +13,8 @@ internal sealed record DrillStatus(ServiceRecord Job, JobRun? Run)
     public string Name => BackupLabels.DrillOf(Job.Spec)!;
 
     /// <summary>None unless a run is in progress.</summary>
-    public ClusterTime RunningSince => Job.Job!.Present is { State: JobRunState.Running } active ? active.StartedAt : default;
+    public ClusterTime RunningSince =>
+        Job.Job!.Present is { State: JobRunState.Running } active ? active.StartedAt : default;
 
     public bool HasPassed => Run?.State == JobRunState.Completed;
 

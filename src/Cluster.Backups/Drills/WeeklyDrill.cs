@@ -24,7 +24,10 @@ internal static class WeeklyDrill
             return;
         }
 
-        ServiceRecord[] services = [.. (await daemon.ListServicesAsync(ct)).Select(static row => row.Service.ToModel())];
+        ServiceRecord[] services =
+        [
+            .. (await daemon.ListServicesAsync(ct)).Select(static row => row.Service.ToModel()),
+        ];
         if (BackupLabels.FindScheduledJob(services) is not { } backups || BackupLabels.HasScheduledDrill(services))
         {
             return;

@@ -64,7 +64,9 @@ internal sealed class RestoreReport(CliContext context, RestoreSource source, Re
 
         foreach (ConstraintChange change in result.Constraints)
         {
-            context.Output.WriteLine($"  service {change.Service}: {string.Join(", ", change.Before)} -> {string.Join(", ", change.After)}");
+            context.Output.WriteLine(
+                $"  service {change.Service}: {string.Join(", ", change.Before)} -> {string.Join(", ", change.After)}"
+            );
         }
 
         foreach (string note in plan.Notes)
@@ -87,7 +89,11 @@ internal sealed class RestoreReport(CliContext context, RestoreSource source, Re
     private RestoredVolume Describe(VolumePlacement placement)
     {
         VolumeBackup snapshot = source.SnapshotOf(placement.Volume);
-        return new(placement, snapshot.About.SizeBytes, source.Backup.Snapshots.Contains(snapshot) ? default : snapshot.Time);
+        return new(
+            placement,
+            snapshot.About.SizeBytes,
+            source.Backup.Snapshots.Contains(snapshot) ? default : snapshot.Time
+        );
     }
 
     private void Warn(string text) => context.Error.WriteLine($"warning: {text}");

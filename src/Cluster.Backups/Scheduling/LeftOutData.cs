@@ -14,6 +14,9 @@ internal sealed record LeftOutData(IReadOnlyList<Omission> Omissions, string? Un
         where line is not null
         select $"{"Left out:", -14}{line}";
 
-    public static LeftOutData Of(IEnumerable<Omission> omissions, IEnumerable<NodeRecord> nodes, ServiceVolumeNames mounted) =>
-        new([.. omissions], BackupScope.DescribeUnmounted(nodes, mounted));
+    public static LeftOutData Of(
+        IEnumerable<Omission> omissions,
+        IEnumerable<NodeRecord> nodes,
+        ServiceVolumeNames mounted
+    ) => new([.. omissions], BackupScope.DescribeUnmounted(nodes, mounted));
 }

@@ -22,7 +22,9 @@ internal sealed class CloneResult : StackResult
 
     public IEnumerable<string> Members =>
         [
-            .. _volumes.Select(static volume => $"volume {volume.Name} from {volume.Original.Name} on {volume.Original.Node}"),
+            .. _volumes.Select(static volume =>
+                $"volume {volume.Name} from {volume.Original.Name} on {volume.Original.Node}"
+            ),
             .. _services.Select(static service => $"service {service}"),
             .. _routes.Select(static route => $"route {route}"),
         ];
@@ -32,7 +34,9 @@ internal sealed class CloneResult : StackResult
         _volumes = [.. plan.Volumes.Select(volume => new ClonedVolume(plan.NameOf(volume.Name), volume))];
         _services = plan.Services;
         _routes = [.. plan.Stack.CloneInfo.Routes.Select(static own => own.Route.Host + own.Route.Path)];
-        Notes = plan.Stack.CloneInfo.Allowances.Outbound ? plan.Notes : [$"{plan.Stack.Name}: no outbound access", .. plan.Notes];
+        Notes = plan.Stack.CloneInfo.Allowances.Outbound
+            ? plan.Notes
+            : [$"{plan.Stack.Name}: no outbound access", .. plan.Notes];
     }
 
     public override JsonObject ToJson()

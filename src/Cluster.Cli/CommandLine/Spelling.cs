@@ -18,7 +18,8 @@ internal static class Spelling
 
     public static bool Accepts(Option flag, string word) => flag.Name == word || flag.Aliases.Contains(word);
 
-    public static bool TakesValue(Option flag) => flag.Arity.MaximumNumberOfValues > 0 && flag.ValueType != typeof(bool);
+    public static bool TakesValue(Option flag) =>
+        flag.Arity.MaximumNumberOfValues > 0 && flag.ValueType != typeof(bool);
 
     /// <summary>Returns the flags that a command inherits, except those whose name it has for a flag of its own.</summary>
     public static IEnumerable<Option> InheritedFlagsOf(CommandResult result)

@@ -55,7 +55,8 @@ internal sealed class ServiceExplanation(TextWriter text, ServiceHealth health) 
     public ServiceHealth Health => health;
 
     /// <summary>A job's finished slots want no task.</summary>
-    public int Wanted => health.Service.Job is null ? health.Wanted : health.Slots.Count(static slot => !slot.Current.IsOver);
+    public int Wanted =>
+        health.Service.Job is null ? health.Wanted : health.Slots.Count(static slot => !slot.Current.IsOver);
 
     public List<TaskTrouble> Troubles { get; } = [];
 

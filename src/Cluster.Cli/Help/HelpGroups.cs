@@ -15,7 +15,10 @@ internal static class HelpGroups
 
     private static readonly HelpGroup[] Workloads =
     [
-        new("Scaling and job options", "--mode --replicas --scale --max-concurrent --schedule --timezone --overlap --missed"),
+        new(
+            "Scaling and job options",
+            "--mode --replicas --scale --max-concurrent --schedule --timezone --overlap --missed"
+        ),
         new(
             "Process options",
             "--env --entrypoint --args --user --group --workdir --tty --interactive --init --container-label"
@@ -26,7 +29,10 @@ internal static class HelpGroups
             "--route --publish --expose --network --ip --endpoint-mode --hostname --domainname --host --add-host --dns"
         ),
         new("Placement options", "--constraint --placement-pref --replicas-max-per-node --priority"),
-        new("Resource options", "--limit --reserve --generic-resource --memory --shm-size --cpus --cpu --cpuset --pids-limit --gpus"),
+        new(
+            "Resource options",
+            "--limit --reserve --generic-resource --memory --shm-size --cpus --cpu --cpuset --pids-limit --gpus"
+        ),
         new("Disk I/O options", "--blkio --device-read --device-write"),
         new("Health check options", "--health --no-healthcheck --readiness"),
         new("Primary and member options", "--primary --member-group --max-unavailable"),
@@ -34,12 +40,18 @@ internal static class HelpGroups
         new("Update options", "--update --pause --resume --abort"),
         new("Rollback options", "--rollback"),
         new("Logging options", "--log"),
-        new("Security options", "--cap --privileged --device --security-opt --pid --ipc --sysctl --ulimit --oom-score-adj"),
+        new(
+            "Security options",
+            "--cap --privileged --device --security-opt --pid --ipc --sysctl --ulimit --oom-score-adj"
+        ),
     ];
 
     private static readonly HelpGroup[] Nodes =
     [
-        new("Node options", "--name --availability --label --role --wait --advertise-addr --listen-addr --data-path-addr"),
+        new(
+            "Node options",
+            "--name --availability --label --role --wait --advertise-addr --listen-addr --data-path-addr"
+        ),
         new("SSH setup options", "--managers --package --sudo-password-file --no-firewall"),
         new("Security options", "--encrypt-traffic --autolock --cert-expiry --external-ca --ca"),
         new("Network options", "--default-addr-pool --data-path-port"),

@@ -88,7 +88,10 @@ internal static class HelpPage
             return names;
         }
 
-        string choices = string.Join('|', flag.GetCompletions(CompletionContext.Empty).Select(static choice => choice.Label));
+        string choices = string.Join(
+            '|',
+            flag.GetCompletions(CompletionContext.Empty).Select(static choice => choice.Label)
+        );
         string value = choices.Length > 0 ? choices : flag.Name.TrimStart('-');
         return $"{names} <{flag.HelpName ?? value}>";
     }
@@ -99,7 +102,8 @@ internal static class HelpPage
             ? string.Create(CultureInfo.InvariantCulture, $"{symbol.Description} (default: {defaultValue})")
             : symbol.Description ?? "";
 
-    private static string JoinNames(IEnumerable<Symbol> symbols) => string.Join(", ", symbols.Select(static symbol => symbol.Name));
+    private static string JoinNames(IEnumerable<Symbol> symbols) =>
+        string.Join(", ", symbols.Select(static symbol => symbol.Name));
 
     private static Symbol[] Shown(IEnumerable<Symbol> symbols) => [.. symbols.Where(static symbol => !symbol.Hidden)];
 }

@@ -85,7 +85,9 @@ internal sealed class CertRevokeCommand : CliCommand
             await Context.Error.WriteLineAsync(
                 $"warning: {target} issued these identities, which stay valid, and may have kept their keys: {string.Join(", ", issued)}"
             );
-            IEnumerable<string> ids = response.IssuedByRevoked.Select(static one => $"--id {HumanText.ShortId(one.Id)}");
+            IEnumerable<string> ids = response.IssuedByRevoked.Select(static one =>
+                $"--id {HumanText.ShortId(one.Id)}"
+            );
             await Context.Error.WriteLineAsync($"To revoke them too: cluster cert revoke {string.Join(' ', ids)}");
         }
     }

@@ -72,7 +72,9 @@ internal sealed class ImportCommand : CliCommand
         }
 
         await journal.ReadAsync(ct);
-        await new Importer(new ImportSession(Context, options, daemon, hosts, journal) { Report = _report }).RunAsync(ct);
+        await new Importer(new ImportSession(Context, options, daemon, hosts, journal) { Report = _report }).RunAsync(
+            ct
+        );
     }
 
     private ImportOptions ReadOptions(ParseResult flags) =>

@@ -25,7 +25,9 @@ internal sealed class ReportWriter
 
         if (!format.Contains("{{", StringComparison.Ordinal))
         {
-            throw new CliException($"--format '{format}' is not text, json or a template with fields such as {{{{.Name}}}}");
+            throw new CliException(
+                $"--format '{format}' is not text, json or a template with fields such as {{{{.Name}}}}"
+            );
         }
 
         _template = FormatTemplate.Parse(format);

@@ -22,8 +22,7 @@ internal sealed class ExplainedProblems(IReadOnlyList<ProblemRecord> problems)
         }
     }
 
-    public IEnumerable<ProblemRecord> OfService(string id) =>
-        problems.Where(problem => problem.Subject.Id == id);
+    public IEnumerable<ProblemRecord> OfService(string id) => problems.Where(problem => problem.Subject.Id == id);
 
     /// <summary>The subject of a route's problem is the host, and only its next command names the service.</summary>
     public IEnumerable<ProblemRecord> OfRoutes(string service) =>
@@ -31,8 +30,7 @@ internal sealed class ExplainedProblems(IReadOnlyList<ProblemRecord> problems)
 
     /// <summary>Returns the problems of the stack itself, and of its volumes and routes.</summary>
     public IEnumerable<ProblemRecord> OfStack(string name) =>
-        problems
-            .Where(problem => problem.Stack == name && problem.Subject.Kind != ProblemSubject.Service);
+        problems.Where(problem => problem.Stack == name && problem.Subject.Kind != ProblemSubject.Service);
 
     public IEnumerable<string> Describe(ProblemRecord problem)
     {

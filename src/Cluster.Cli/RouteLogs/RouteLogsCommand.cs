@@ -45,17 +45,17 @@ internal sealed class RouteLogsCommand : CliCommand
     {
         SubscribeRouteLogsRequest request = ReadRequest(flags);
         RouteLogStream stream = new(Context, daemon, request);
-        await PrintAsync(
-            ending => stream.ReadAsync(WriteAsync, ending),
-            isEndless: request.Follow,
-            ct
-        );
+        await PrintAsync(ending => stream.ReadAsync(WriteAsync, ending), isEndless: request.Follow, ct);
 
         async Task WriteAsync(RouteLogBatch batch)
         {
             foreach (RouteLogEntry entry in batch.Entries)
             {
-                await (Report.IsRequested ? Report.WriteAsync(RouteLogFormat.ToJson(entry)) : Output.WriteLineAsync(RouteLogFormat.ToLine(entry)));
+                await (
+                    Report.IsRequested
+                        ? Report.WriteAsync(RouteLogFormat.ToJson(entry))
+                        : Output.WriteLineAsync(RouteLogFormat.ToLine(entry))
+                );
             }
 
             await Report.FlushAsync();

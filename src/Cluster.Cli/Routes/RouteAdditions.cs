@@ -21,7 +21,8 @@ internal sealed record RouteAdditions(ValueList<RouteSpec> Routes, IReadOnlyList
         List<RouteSpec> unclaimed = [.. present.Where(old => !added.Any(route => IsOnSameAddress(route, old)))];
         foreach (RouteSpec route in added)
         {
-            RouteSpec? replaced = present.FirstOrDefault(old => IsOnSameAddress(route, old)) ?? unclaimed.Find(route.Replaces);
+            RouteSpec? replaced = present.FirstOrDefault(old => IsOnSameAddress(route, old))
+                ?? unclaimed.Find(route.Replaces);
             int index = replaced is null ? -1 : routes.FindIndex(old => ReferenceEquals(old, replaced));
             if (index < 0)
             {
@@ -36,7 +37,8 @@ internal sealed record RouteAdditions(ValueList<RouteSpec> Routes, IReadOnlyList
         return new([.. routes], notes);
     }
 
-    private static bool IsOnSameAddress(RouteSpec route, RouteSpec other) => route.Replaces(other) && route.Address == other.Address;
+    private static bool IsOnSameAddress(RouteSpec route, RouteSpec other) =>
+        route.Replaces(other) && route.Address == other.Address;
 
     private static RouteSpec Replace(RouteSpec earlier, RouteSpec route, List<string> notes)
     {
@@ -53,7 +55,8 @@ internal sealed record RouteAdditions(ValueList<RouteSpec> Routes, IReadOnlyList
         }
 
         string name = RouteSyntax.AddressOf(route);
-        string note = $"route {name} keeps {string.Join(", ", kept)}; to replace all its options, also give --route-rm '{name}'";
+        string note =
+            $"route {name} keeps {string.Join(", ", kept)}; to replace all its options, also give --route-rm '{name}'";
         notes.Add(note);
         Result<RouteSpec> guarded = route.KeepingGuardsOf(earlier);
         return guarded.Error is { } error ? throw new CliException($"{error.Message}: {note}") : guarded.Value;

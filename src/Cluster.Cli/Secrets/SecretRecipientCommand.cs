@@ -59,7 +59,9 @@ internal sealed class SecretRecipientCommand : CliCommand
             (false, true) => await RetireAsync(daemon, ct),
             _ => await ReadAsync(Context, daemon, stack, ct),
         };
-        foreach ((int index, string recipient) in response.Recipients.Take(flags.GetValue(_all) ? int.MaxValue : 1).Index())
+        foreach (
+            (int index, string recipient) in response.Recipients.Take(flags.GetValue(_all) ? int.MaxValue : 1).Index()
+        )
         {
             await Report.WriteAsync(new() { ["Recipient"] = recipient, ["Current"] = index == 0 }, recipient);
         }

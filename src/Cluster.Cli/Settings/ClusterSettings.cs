@@ -15,16 +15,23 @@ internal sealed record ClusterSettings(ClusterInfo Cluster, RouteConfig Routes, 
     {
         if ((await daemon.GetOwnIdentityAsync(ct)).Identity?.ToModel() is { Scope: not null })
         {
-            throw new CliException("an identity with a scope sees only a part of the settings: use one for the whole cluster");
+            throw new CliException(
+                "an identity with a scope sees only a part of the settings: use one for the whole cluster"
+            );
         }
 
-        GetClusterResponse cluster = await daemon.CallAsync(() => daemon.Control.GetClusterAsync(new(), daemon.Soon(ct)));
+        GetClusterResponse cluster = await daemon.CallAsync(() =>
+            daemon.Control.GetClusterAsync(new(), daemon.Soon(ct))
+        );
         ListRoutesResponse routes = await daemon.CallAsync(() => daemon.Routes.ListRoutesAsync(new(), daemon.Soon(ct)));
-        ListRegistriesResponse registries = await daemon.CallAsync(() => daemon.Control.ListRegistriesAsync(new(), daemon.Soon(ct)));
+        ListRegistriesResponse registries = await daemon.CallAsync(() =>
+            daemon.Control.ListRegistriesAsync(new(), daemon.Soon(ct))
+        );
         return new(cluster.Cluster, routes.Config ?? new(), registries.Registries);
     }
 
-    public static ClusterSettings Of(UpdateClusterResponse response) => new(response.Cluster, response.Routes, response.Registries);
+    public static ClusterSettings Of(UpdateClusterResponse response) =>
+        new(response.Cluster, response.Routes, response.Registries);
 
     /// <summary>Returns a registry's settings without its logins. An unknown registry has the defaults.</summary>
     public Registry RegistryOf(string name)
@@ -45,13 +52,21 @@ internal sealed record ClusterSettings(ClusterInfo Cluster, RouteConfig Routes, 
         IEnumerable<KeyValuePair<string, JsonNode?>> registries = Registries
             .Select(registry => RegistryOf(registry.Name))
             .Where(static registry => !registry.Equals(new Registry { Name = registry.Name }))
-            .Select(static registry => KeyValuePair.Create<string, JsonNode?>(registry.Name, ToJson(RegistrySettings.Table, registry)));
+            .Select(static registry =>
+                KeyValuePair.Create<string, JsonNode?>(registry.Name, ToJson(RegistrySettings.Table, registry))
+            );
         return
         [
             ("As the flags of 'cluster node update'.", ToJson(ClusterSpecSettings.Table, Cluster.Spec)),
-            ("As the flags of 'cluster node init'. These cannot change.", ToJson(ClusterSpecSettings.Permanent, Cluster.Spec)),
+            (
+                "As the flags of 'cluster node init'. These cannot change.",
+                ToJson(ClusterSpecSettings.Permanent, Cluster.Spec)
+            ),
             ("As the flags of 'cluster route config'.", new() { [RouteKey] = ToJson(RoutingSettings.Table, Routes) }),
-            ("For each registry, as the flags of 'cluster registry login'.", new() { [RegistryKey] = new JsonObject(registries) }),
+            (
+                "For each registry, as the flags of 'cluster registry login'.",
+                new() { [RegistryKey] = new JsonObject(registries) }
+            ),
         ];
     }
 
@@ -61,7 +76,9 @@ internal sealed record ClusterSettings(ClusterInfo Cluster, RouteConfig Routes, 
             .Concat(after.Registries)
             .Select(static registry => registry.Name)
             .Distinct(StringComparer.Ordinal)
-            .SelectMany(name => Compare($"{RegistryKey}.{name}.", RegistrySettings.Table, RegistryOf(name), after.RegistryOf(name)));
+            .SelectMany(name =>
+                Compare($"{RegistryKey}.{name}.", RegistrySettings.Table, RegistryOf(name), after.RegistryOf(name))
+            );
         return
         [
             .. Compare("", ClusterSpecSettings.Table, Cluster.Spec, after.Cluster.Spec),
@@ -76,7 +93,11 @@ internal sealed record ClusterSettings(ClusterInfo Cluster, RouteConfig Routes, 
         select new SettingChange(prefix + setting.Key, ToJson(setting, before), ToJson(setting, after));
 
     private static JsonObject ToJson<T>(SettingTable<T> table, T holder) =>
-        new(table.Settings.Select(setting => KeyValuePair.Create<string, JsonNode?>(setting.Key, ToJson(setting, holder))));
+        new(
+            table.Settings.Select(setting =>
+                KeyValuePair.Create<string, JsonNode?>(setting.Key, ToJson(setting, holder))
+            )
+        );
 
     private static JsonNode ToJson<T>(Setting<T> setting, T holder)
     {

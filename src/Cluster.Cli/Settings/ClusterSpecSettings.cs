@@ -78,7 +78,8 @@ internal static class ClusterSpecSettings
                 "volume-copies-every",
                 "Default replication interval for volume copies (new clusters: 1m)",
                 static spec => SettingText.Of(CopiesOf(spec).Every),
-                static (spec, every) => spec.VolumeCopyIntervalTicks = CopyPolicy.Parse(copies: null, every).OrFail().Every.Ticks
+                static (spec, every) =>
+                    spec.VolumeCopyIntervalTicks = CopyPolicy.Parse(copies: null, every).OrFail().Every.Ticks
             )
             .Duration(
                 "volume-failover-timeout",
@@ -103,7 +104,8 @@ internal static class ClusterSpecSettings
                 "problem-disk-percent",
                 "Disk usage of a node from which it is a problem, 10 to 99 (new clusters: 90)",
                 static spec => LimitsOf(spec).DiskPercent,
-                static (spec, percent) => spec.ProblemDiskPercent = percent > 0 ? percent : throw NotPositive(SettingText.Of(percent))
+                static (spec, percent) =>
+                    spec.ProblemDiskPercent = percent > 0 ? percent : throw NotPositive(SettingText.Of(percent))
             )
             .Duration(
                 "problem-overdue-after",
@@ -175,14 +177,21 @@ internal static class ClusterSpecSettings
     private static void SetPools(ClusterSpec spec, ValueList<string> texts)
     {
         IEnumerable<string> pools = texts.SelectMany(static text => text.Split(',', StringSplitOptions.TrimEntries));
-        SetOverlays(spec, OverlaysOf(spec) with { AddressPools = [.. pools.Select(static pool => AddressSyntax.Range(pool).OrFail())] });
+        SetOverlays(
+            spec,
+            OverlaysOf(spec) with
+            {
+                AddressPools = [.. pools.Select(static pool => AddressSyntax.Range(pool).OrFail())],
+            }
+        );
     }
 
     private static void SetOverlays(ClusterSpec spec, OverlaySettings settings) =>
         spec.Overlays = settings == OverlaySettings.Default ? null : settings.ToProto();
 
     /// <summary>Rejects 0, which on the wire means the default and is never what the user intends.</summary>
-    private static long TicksOf(TimeSpan time) => time > TimeSpan.Zero ? time.Ticks : throw NotPositive(SettingText.Of(time));
+    private static long TicksOf(TimeSpan time) =>
+        time > TimeSpan.Zero ? time.Ticks : throw NotPositive(SettingText.Of(time));
 
     private static CliException NotPositive(string value) => new($"{value} must be greater than zero");
 }

@@ -9,7 +9,12 @@ internal static class RegistrySettings
     public static SettingTable<Registry> Table { get; } =
         new SettingTable<Registry>()
             .List("mirror", help: null, static registry => registry.Mirrors, SetMirrors)
-            .Switch("insecure", help: null, static registry => registry.Insecure, static (registry, isOn) => registry.Insecure = isOn)
+            .Switch(
+                "insecure",
+                help: null,
+                static registry => registry.Insecure,
+                static (registry, isOn) => registry.Insecure = isOn
+            )
             .Text(
                 "ca-cert",
                 help: null,

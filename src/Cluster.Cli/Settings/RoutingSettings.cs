@@ -28,8 +28,10 @@ internal static class RoutingSettings
             .Text(
                 "acme",
                 "Order certificates from this ACME server, and accept its terms: letsencrypt, letsencrypt-staging, the URL of a directory, or off",
-                static config => Array.Find(AcmeServers, server => server.Url == config.AcmeServer).Name ?? config.AcmeServer,
-                static (config, text) => config.AcmeServer = Array.Find(AcmeServers, server => server.Name == text).Url ?? text
+                static config =>
+                    Array.Find(AcmeServers, server => server.Url == config.AcmeServer).Name ?? config.AcmeServer,
+                static (config, text) =>
+                    config.AcmeServer = Array.Find(AcmeServers, server => server.Name == text).Url ?? text
             )
             .Text(
                 "acme-email",
@@ -72,7 +74,11 @@ internal static class RoutingSettings
                 "acme-dns-resolvers",
                 "Resolvers that lego uses, as HOST[:PORT] separated by commas; or off",
                 static config => OrOff(config.Acme?.DnsResolvers),
-                static (config, text) => AcmeOf(config).DnsResolvers = string.Join(',', UnlessOff(text).Split(',', StringSplitOptions.TrimEntries))
+                static (config, text) =>
+                    AcmeOf(config).DnsResolvers = string.Join(
+                        ',',
+                        UnlessOff(text).Split(',', StringSplitOptions.TrimEntries)
+                    )
             )
             .Duration(
                 "acme-dns-wait",
@@ -143,7 +149,12 @@ internal static class RoutingSettings
             return new();
         }
 
-        string[] entries = [.. texts.SelectMany(static text => text.Split(',', StringSplitOptions.TrimEntries)).Distinct(StringComparer.Ordinal)];
+        string[] entries =
+        [
+            .. texts
+                .SelectMany(static text => text.Split(',', StringSplitOptions.TrimEntries))
+                .Distinct(StringComparer.Ordinal),
+        ];
         string? problem = entries.Select(PeerList.FindProblem).OfType<string>().FirstOrDefault();
         return problem is null ? new() { Subnets = { entries } } : throw new CliException(problem);
     }

@@ -9,7 +9,12 @@ internal sealed class SettingFlags<T>
 
     public SettingFlags(Command command, SettingTable<T> table)
     {
-        _flags = [.. table.Settings.Where(static setting => setting.Help is not null).Select(static setting => (setting, FlagOf(setting)))];
+        _flags =
+        [
+            .. table
+                .Settings.Where(static setting => setting.Help is not null)
+                .Select(static setting => (setting, FlagOf(setting))),
+        ];
         foreach (Option flag in All)
         {
             command.Add(flag);

@@ -11,19 +11,30 @@ internal sealed record SettingSwitches(bool? Production, bool? Autolock, bool? E
     public static SettingSwitches Of(SettingFlags<ClusterSpec> settings, ParseResult flags)
     {
         bool? production = settings.FindSwitch(ClusterSpecSettings.Production, flags);
-        bool? encrypts = settings.FindSwitch(ClusterSpecSettings.EncryptTraffic, flags) ?? (production == true ? true : null);
+        bool? encrypts = settings.FindSwitch(ClusterSpecSettings.EncryptTraffic, flags)
+            ?? (production == true ? true : null);
         return new(production, settings.FindSwitch(ClusterSpecSettings.Autolock, flags), encrypts);
     }
 
     public static SettingSwitches Between(ClusterSpec before, ClusterSpec after)
     {
-        return new(Changed(static spec => spec.Production), Changed(static spec => spec.Autolock), Changed(static spec => spec.EncryptTraffic));
+        return new(
+            Changed(static spec => spec.Production),
+            Changed(static spec => spec.Autolock),
+            Changed(static spec => spec.EncryptTraffic)
+        );
 
         bool? Changed(Func<ClusterSpec, bool> read) => read(before) == read(after) ? null : read(after);
     }
 
     /// <summary>Runs after the settings are stored. The unlock key comes first, so that no later failure hides it.</summary>
-    public async Task FollowUpAsync(CliContext context, DaemonConnection daemon, TextWriter output, TimeSpan? timeout, CancellationToken ct)
+    public async Task FollowUpAsync(
+        CliContext context,
+        DaemonConnection daemon,
+        TextWriter output,
+        TimeSpan? timeout,
+        CancellationToken ct
+    )
     {
         if (Autolock == true)
         {

@@ -21,23 +21,50 @@ internal sealed record SettingTable<T>
             key,
             SettingKind.Text,
             help,
-            from => choices.ElementAtOrDefault(read(from)) ?? throw new CliException($"{key} has a value that only a newer 'cluster' knows"),
+            from =>
+                choices.ElementAtOrDefault(read(from))
+                ?? throw new CliException($"{key} has a value that only a newer 'cluster' knows"),
             (to, text) => write(to, IndexOf(text, choices))
         );
         return With(setting with { Choices = choices });
     }
 
     public SettingTable<T> Number(string key, string help, Func<T, int> read, Action<T, int> write) =>
-        With(Single(key, SettingKind.Number, help, from => SettingText.Of(read(from)), (to, text) => write(to, ParseNumber(text))));
+        With(
+            Single(
+                key,
+                SettingKind.Number,
+                help,
+                from => SettingText.Of(read(from)),
+                (to, text) => write(to, ParseNumber(text))
+            )
+        );
 
     public SettingTable<T> Switch(string key, string? help, Func<T, bool> read, Action<T, bool> write) =>
-        With(Single(key, SettingKind.Switch, help, from => SettingText.Of(read(from)), (to, text) => write(to, ParseSwitch(text))));
+        With(
+            Single(
+                key,
+                SettingKind.Switch,
+                help,
+                from => SettingText.Of(read(from)),
+                (to, text) => write(to, ParseSwitch(text))
+            )
+        );
 
-    public SettingTable<T> List(string key, string? help, Func<T, IEnumerable<string>> read, Action<T, ValueList<string>> write) =>
-        With(new(key, SettingKind.List, help, from => [.. read(from)], write));
+    public SettingTable<T> List(
+        string key,
+        string? help,
+        Func<T, IEnumerable<string>> read,
+        Action<T, ValueList<string>> write
+    ) => With(new(key, SettingKind.List, help, from => [.. read(from)], write));
 
-    private static Setting<T> Single(string key, SettingKind kind, string? help, Func<T, string> read, Action<T, string> write) =>
-        new(key, kind, help, from => [read(from)], (to, texts) => write(to, texts[0]));
+    private static Setting<T> Single(
+        string key,
+        SettingKind kind,
+        string? help,
+        Func<T, string> read,
+        Action<T, string> write
+    ) => new(key, kind, help, from => [read(from)], (to, texts) => write(to, texts[0]));
 
     private static int IndexOf(string text, string[] choices) =>
         Array.IndexOf(choices, text) is >= 0 and int index
@@ -50,7 +77,9 @@ internal sealed record SettingTable<T>
             : throw new CliException($"'{text}' is not a whole number");
 
     private static bool ParseSwitch(string text) =>
-        bool.TryParse(text, out bool isOn) ? isOn : throw new CliException($"unknown value '{text}': use true or false");
+        bool.TryParse(text, out bool isOn)
+            ? isOn
+            : throw new CliException($"unknown value '{text}': use true or false");
 
     private SettingTable<T> With(Setting<T> setting) => new() { Settings = [.. Settings, setting] };
 }

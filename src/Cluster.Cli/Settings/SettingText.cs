@@ -15,7 +15,10 @@ internal static class SettingText
     public static string Of(long number) => number.ToString(CultureInfo.InvariantCulture);
 
     public static string Of(TimeSpan duration) =>
-        GoDuration.Format(duration).Replace("h0m0s", "h", StringComparison.Ordinal).Replace("m0s", "m", StringComparison.Ordinal);
+        GoDuration
+            .Format(duration)
+            .Replace("h0m0s", "h", StringComparison.Ordinal)
+            .Replace("m0s", "m", StringComparison.Ordinal);
 
     public static string OfSize(long bytes)
     {
@@ -56,7 +59,9 @@ internal static class SettingText
     /// <summary>Returns the text if it is empty, or has certificates and no key.</summary>
     public static string CheckCertificates(string pem)
     {
-        bool isFit = pem.Length == 0 || (OfCertificates(pem).Length > 0 && !pem.Contains("PRIVATE KEY", StringComparison.Ordinal));
+        bool isFit =
+            pem.Length == 0
+            || (OfCertificates(pem).Length > 0 && !pem.Contains("PRIVATE KEY", StringComparison.Ordinal));
         return isFit ? pem : throw new CliException("the value must be the text of PEM certificates, without a key");
     }
 

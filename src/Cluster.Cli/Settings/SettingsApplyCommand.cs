@@ -15,11 +15,16 @@ internal sealed class SettingsApplyCommand : CliCommand
     private readonly Argument<string> _file;
 
     public SettingsApplyCommand(CliContext context)
-        : base(context, "apply", "Apply a file of settings, and print each change. Settings that it does not mention stay unchanged")
+        : base(
+            context,
+            "apply",
+            "Apply a file of settings, and print each change. Settings that it does not mention stay unchanged"
+        )
     {
         _dryRun = Switch("--dry-run", "Check the file and show the changes, but change nothing");
         _yes = Switch("--yes", "If the file changes 'production': do not prompt for confirmation", "-y");
-        _format = Text("--format", "json: print the changes as one object, and all other messages on standard error").AcceptOnlyFromAmong("json");
+        _format = Text("--format", "json: print the changes as one object, and all other messages on standard error")
+            .AcceptOnlyFromAmong("json");
         Add(_timeout);
         _file = One("FILE", "File as 'cluster node settings export' writes it, or - for standard input");
     }
@@ -42,7 +47,11 @@ internal sealed class SettingsApplyCommand : CliCommand
         if (plan.Changes.Count == 0 || flags.GetValue(_dryRun))
         {
             await SettingsPreview.WriteAsync(messages, plan.Effects);
-            await ConcludeAsync(flags, plan, plan.Changes.Count == 0 ? "The cluster already has these settings." : "Nothing was changed.");
+            await ConcludeAsync(
+                flags,
+                plan,
+                plan.Changes.Count == 0 ? "The cluster already has these settings." : "Nothing was changed."
+            );
             return;
         }
 
@@ -55,7 +64,9 @@ internal sealed class SettingsApplyCommand : CliCommand
         if (!isJson)
         {
             // Somebody may have changed a setting since the plan.
-            await WriteAsync(done.Changes.ExceptBy(plan.Changes.Select(static change => $"{change}"), static change => $"{change}"));
+            await WriteAsync(
+                done.Changes.ExceptBy(plan.Changes.Select(static change => $"{change}"), static change => $"{change}")
+            );
         }
 
         await ConcludeAsync(flags, done, "Cluster updated.");
@@ -66,13 +77,22 @@ internal sealed class SettingsApplyCommand : CliCommand
         }
     }
 
-    private static Task<Outcome> SendAsync(DaemonConnection daemon, SettingsFile file, bool isDryRun, CancellationToken ct) =>
+    private static Task<Outcome> SendAsync(
+        DaemonConnection daemon,
+        SettingsFile file,
+        bool isDryRun,
+        CancellationToken ct
+    ) =>
         NewestVersion.ChangeAsync(async () =>
         {
             ClusterSettings before = await ClusterSettings.ReadAsync(daemon, ct);
             UpdateClusterRequest request = new(file.RequestFor(before)) { DryRun = isDryRun };
             UpdateClusterResponse response = await daemon.ChangeAsync(
-                id => daemon.Control.UpdateClusterAsync(new UpdateClusterRequest(request) { RequestId = id }, daemon.Soon(ct)),
+                id =>
+                    daemon.Control.UpdateClusterAsync(
+                        new UpdateClusterRequest(request) { RequestId = id },
+                        daemon.Soon(ct)
+                    ),
                 ct
             );
             return new Outcome(before, ClusterSettings.Of(response), response.Effects);

@@ -17,7 +17,11 @@ internal sealed class SettingsExportCommand : CliCommand
     private readonly Option<string> _format;
 
     public SettingsExportCommand(CliContext context)
-        : base(context, "export", "Print the cluster-wide settings of nodes, routes and registries as YAML, without secrets")
+        : base(
+            context,
+            "export",
+            "Print the cluster-wide settings of nodes, routes and registries as YAML, without secrets"
+        )
     {
         _output = Text("--output", "Write to this file instead of standard output", "-o");
         _format = Text("--format", "yaml (default) or json; 'apply' reads both").AcceptOnlyFromAmong("yaml", "json");
@@ -25,19 +29,27 @@ internal sealed class SettingsExportCommand : CliCommand
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
-        IReadOnlyList<(string Comment, JsonObject Keys)> sections = (await ClusterSettings.ReadAsync(daemon, ct)).ToSections();
-        string text = flags.GetValue(_format) == "json" ? ToJson(sections.Select(static section => section.Keys)) : ToYaml(sections);
+        IReadOnlyList<(string Comment, JsonObject Keys)> sections = (
+            await ClusterSettings.ReadAsync(daemon, ct)
+        ).ToSections();
+        string text =
+            flags.GetValue(_format) == "json"
+                ? ToJson(sections.Select(static section => section.Keys))
+                : ToYaml(sections);
         if (flags.GetValue(_output) is not { } path || path == "-")
         {
             await Output.WriteAsync(text);
             return;
         }
 
-        await WholeFile.WriteAsync(path, replaces: true, mode: null, file => file.WriteAsync(Encoding.UTF8.GetBytes(text), ct).AsTask());
+        await WholeFile.WriteAsync(path, replaces: true, mode: null, file =>
+            file.WriteAsync(Encoding.UTF8.GetBytes(text), ct).AsTask()
+        );
     }
 
     private static string ToYaml(IEnumerable<(string Comment, JsonObject Keys)> sections) =>
-        Header + string.Concat(sections.Select(static section => $"\n# {section.Comment}\n{YamlTree.Write(section.Keys)}"));
+        Header
+        + string.Concat(sections.Select(static section => $"\n# {section.Comment}\n{YamlTree.Write(section.Keys)}"));
 
     private static string ToJson(IEnumerable<JsonObject> sections)
     {

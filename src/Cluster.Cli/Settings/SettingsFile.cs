@@ -31,11 +31,17 @@ internal sealed class SettingsFile
 
         if (parsed.Value is not JsonObject file)
         {
-            throw new CliException($"{name} has no settings: it must have lines of KEY: VALUE, as 'cluster node settings export' writes them");
+            throw new CliException(
+                $"{name} has no settings: it must have lines of KEY: VALUE, as 'cluster node settings export' writes them"
+            );
         }
 
         string[] sections = [ClusterSettings.RouteKey, ClusterSettings.RegistryKey];
-        CheckKeys(file, "", [.. KeysOf(ClusterSpecSettings.Table), .. KeysOf(ClusterSpecSettings.Permanent), .. sections]);
+        CheckKeys(
+            file,
+            "",
+            [.. KeysOf(ClusterSpecSettings.Table), .. KeysOf(ClusterSpecSettings.Permanent), .. sections]
+        );
         _ofNodes = ValuesOf(file, "", ClusterSpecSettings.Table);
         _permanent = ValuesOf(file, "", ClusterSpecSettings.Permanent);
         if (file[ClusterSettings.RouteKey] is { } routes)
@@ -58,7 +64,9 @@ internal sealed class SettingsFile
         if (Differing(_permanent, present.Cluster.Spec) is [var permanent, ..])
         {
             string value = string.Join(", ", permanent.Setting.Read(present.Cluster.Spec));
-            throw new CliException($"{permanent.Source}: 'cluster node init' has set it to {value}, and it cannot change: remove the key");
+            throw new CliException(
+                $"{permanent.Source}: 'cluster node init' has set it to {value}, and it cannot change: remove the key"
+            );
         }
 
         UpdateClusterRequest request = new()
@@ -116,7 +124,8 @@ internal sealed class SettingsFile
         return value.Setting.Read(trial) != value.Setting.Read(present);
     }
 
-    private static IEnumerable<string> KeysOf<T>(SettingTable<T> table) => table.Settings.Select(static setting => setting.Key);
+    private static IEnumerable<string> KeysOf<T>(SettingTable<T> table) =>
+        table.Settings.Select(static setting => setting.Key);
 
     private void ReadRegistries(JsonObject registries)
     {
@@ -159,7 +168,9 @@ internal sealed class SettingsFile
             if (!allowed.Contains(key, StringComparer.Ordinal))
             {
                 string guess = NearestName.Of(key, allowed) is { } near ? $" (did you mean {near}?)" : "";
-                throw new CliException($"{PlaceOf(value!)}: unknown key '{prefix}{key}'{guess}: use {string.Join(", ", allowed)}");
+                throw new CliException(
+                    $"{PlaceOf(value!)}: unknown key '{prefix}{key}'{guess}: use {string.Join(", ", allowed)}"
+                );
             }
         }
     }
@@ -177,7 +188,10 @@ internal sealed class SettingsFile
     private static ValueList<string> TextsOf(JsonNode value, SettingKind kind, string source) =>
         (kind, value) switch
         {
-            (SettingKind.List, JsonArray list) when list.All(static item => item is JsonValue) => [.. list.Select(static item => $"{item}")],
+            (SettingKind.List, JsonArray list) when list.All(static item => item is JsonValue) =>
+            [
+                .. list.Select(static item => $"{item}"),
+            ],
             (SettingKind.List, JsonValue) when value.ToString().Length > 0 => [value.ToString()],
             (SettingKind.List, _) => throw new CliException($"{source}: give a list of single values, or [] for none"),
             (_, JsonValue) => [value.ToString()],

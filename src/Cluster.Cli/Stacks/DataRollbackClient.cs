@@ -7,7 +7,12 @@ using StackRecord = Cluster.Model.Objects.StackRecord;
 namespace Cluster.Cli.Stacks;
 
 /// <summary>Asks the leader for a rollback with data, and prints how it goes. The rollback does not depend on this process.</summary>
-internal sealed class DataRollbackClient(CliContext context, DaemonConnection daemon, Stack stack, RollbackResult result)
+internal sealed class DataRollbackClient(
+    CliContext context,
+    DaemonConnection daemon,
+    Stack stack,
+    RollbackResult result
+)
 {
     private readonly string _owner = daemon.NewName();
     private IReadOnlyList<SnapshotVolume> _replaced = [];

@@ -57,7 +57,8 @@ internal abstract class StackChangeResult : StackResult
             ["Volumes"] = new JsonArray([.. snapshot.Volumes.Select(OfVolume)]),
         };
 
-    private static JsonObject OfVolume(V1.SnapshotVolume volume) => new() { ["Name"] = volume.Name, ["Node"] = volume.Node };
+    private static JsonObject OfVolume(V1.SnapshotVolume volume) =>
+        new() { ["Name"] = volume.Name, ["Node"] = volume.Node };
 }
 
 /// <summary>The result of <c>stack deploy</c>.</summary>

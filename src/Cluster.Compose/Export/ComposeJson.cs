@@ -22,7 +22,9 @@ public static class ComposeJson
     private static JsonNode? Of(YamlValue? value) =>
         value switch
         {
-            YamlMap map => new JsonObject(map.Entries.Select(static one => KeyValuePair.Create(one.Key, Of(one.Value)))),
+            YamlMap map => new JsonObject(
+                map.Entries.Select(static one => KeyValuePair.Create(one.Key, Of(one.Value)))
+            ),
             YamlList list => new JsonArray([.. list.Items.Select(Of)]),
             YamlText { IsNull: false } text => OfScalar(text),
             _ => null,

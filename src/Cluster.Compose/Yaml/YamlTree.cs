@@ -27,7 +27,10 @@ public static class YamlTree
     private static YamlValue ToValue(JsonNode? node) =>
         node switch
         {
-            JsonObject map => new YamlMap(default, [.. map.Select(static entry => new YamlEntry(entry.Key, default, ToValue(entry.Value)))]),
+            JsonObject map => new YamlMap(
+                default,
+                [.. map.Select(static entry => new YamlEntry(entry.Key, default, ToValue(entry.Value)))]
+            ),
             JsonArray list => new YamlList(default, [.. list.Select(ToValue)]),
             JsonValue text when text.GetValueKind() == JsonValueKind.String => YamlText.Of(text.GetValue<string>()),
             _ => new YamlText(default, node?.ToJsonString() ?? "null", isQuoted: false),

@@ -34,7 +34,13 @@ internal static class KeptRestrictions
             return [port];
         }
 
-        return successors.Select(other => port with { Restriction = other.Restriction, IsLoopbackOnly = other.IsLoopbackOnly });
+        return successors.Select(other =>
+            port with
+            {
+                Restriction = other.Restriction,
+                IsLoopbackOnly = other.IsLoopbackOnly,
+            }
+        );
     }
 
     private static List<RouteSpec> Narrow(ValueList<RouteSpec> target, ValueList<RouteSpec> failed)

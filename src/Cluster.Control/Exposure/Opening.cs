@@ -39,7 +39,13 @@ public sealed record Opening(string Service, string Change, bool IsNew)
     /// <summary>Returns the warnings about removed services, whose guarded paths may fall to the route of another.</summary>
     /// <param name="view">The state before the removal.</param>
     public static IEnumerable<string> OfRemoval(StoreView view, IEnumerable<ServiceRecord> removed) =>
-        OfUpdate(Find(view, [.. removed.Where(static service => !service.Removing).Select(static service => service.Spec)], []));
+        OfUpdate(
+            Find(
+                view,
+                [.. removed.Where(static service => !service.Removing).Select(static service => service.Spec)],
+                []
+            )
+        );
 
     /// <summary>Returns the warnings about a rollback, which also reopens what has been removed since.</summary>
     public static IEnumerable<string> OfRollback(IEnumerable<Opening> openings) =>

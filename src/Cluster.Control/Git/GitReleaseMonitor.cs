@@ -201,7 +201,13 @@ public static class GitReleaseMonitor
             return git with { Attempt = failed };
         }
 
-        Result<StackDeployment> restored = StackCommands.Rollback(transaction, stack.Id, target.Key.Number, ids, isAutomatic: true);
+        Result<StackDeployment> restored = StackCommands.Rollback(
+            transaction,
+            stack.Id,
+            target.Key.Number,
+            ids,
+            isAutomatic: true
+        );
         if (restored.Error is { } error)
         {
             return git with { Attempt = failed with { Error = $"{failed.Error}; rollback failed: {error.Message}" } };

@@ -171,12 +171,7 @@ public static class GitSourceCommands
                 git = git with { Attempt = attempt with { State = GitAttemptState.Cancelled, Content = null } };
             }
 
-            transaction.Put(
-                stack with
-                {
-                    Git = Paused(git with { Overtaken = null }, GitSync.AfterRestore),
-                }
-            );
+            transaction.Put(stack with { Git = Paused(git with { Overtaken = null }, GitSync.AfterRestore) });
         }
     }
 

@@ -38,9 +38,7 @@ internal static class MemberUpdates
         ServiceRecord service,
         IEnumerable<UpdateSlot> slots,
         TaskRecord old
-    ) =>
-        set.FindUpdateWait(old, set.PolicyOf(service)) is not null
-        || IsEarlyPrimary(set, service, slots, old);
+    ) => set.FindUpdateWait(old, set.PolicyOf(service)) is not null || IsEarlyPrimary(set, service, slots, old);
 
     /// <summary>Whether the update must not prepare a replacement for the old task yet.</summary>
     /// <param name="slots">All slots of the service.</param>
@@ -80,10 +78,7 @@ internal static class MemberUpdates
         TaskRecord old
     )
     {
-        if (
-            old is not { IsReady: true, Status.IsPrimary: true }
-            || set.LimitOf(set.PolicyOf(service)) == int.MaxValue
-        )
+        if (old is not { IsReady: true, Status.IsPrimary: true } || set.LimitOf(set.PolicyOf(service)) == int.MaxValue)
         {
             return false;
         }

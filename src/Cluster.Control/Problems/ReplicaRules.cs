@@ -152,7 +152,9 @@ internal static class ReplicaRules
         ContainerSpec container = service.Spec.Container;
         ClusterTime allowedAt = task.StartAfter > task.Status.Since ? task.StartAfter : task.Status.Since;
         TimeSpan start =
-            UpdateFailureRules.PolicyOf(view, service).ProgressDeadline is { } own && own > StartGrace ? own : StartGrace;
+            UpdateFailureRules.PolicyOf(view, service).ProgressDeadline is { } own && own > StartGrace
+                ? own
+                : StartGrace;
         return allowedAt
             + start
             + (container.HealthCheck?.StartPeriod ?? TimeSpan.Zero)

@@ -26,7 +26,8 @@ public static class MigrationSnapshots
         }
 
         // A client that asks again finds its own lock, or its own release.
-        bool isUnderWay = present.Lock?.Request == order.Request || ReleaseRequests.Find(view, present, order.Request) is not null;
+        bool isUnderWay =
+            present.Lock?.Request == order.Request || ReleaseRequests.Find(view, present, order.Request) is not null;
         if (isUnderWay && !order.Request.IsNone)
         {
             return true;

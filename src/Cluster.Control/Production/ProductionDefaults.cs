@@ -79,8 +79,7 @@ public static class ProductionDefaults
             Services = [.. table.Services.Select(static one => one with { Routes = [.. one.Routes.Select(InEffect)] })],
         };
 
-        static RouteSpec InEffect(RouteSpec route) =>
-            Redirects(route) ? route with { Tls = RouteTls.Required } : route;
+        static RouteSpec InEffect(RouteSpec route) => Redirects(route) ? route with { Tls = RouteTls.Required } : route;
     }
 
     /// <summary>

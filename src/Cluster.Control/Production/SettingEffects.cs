@@ -59,7 +59,10 @@ public static class SettingEffects
         ServiceSpec[] services = [.. ServicesOf(after)];
         yield return Name(
             $"These routes {will} redirect HTTP to HTTPS",
-            services.SelectMany(static one => one.Routes).Where(ProductionDefaults.Redirects).Select(RouteSyntax.AddressOf),
+            services
+                .SelectMany(static one => one.Routes)
+                .Where(ProductionDefaults.Redirects)
+                .Select(RouteSyntax.AddressOf),
             isOn ? "tls=optional" : null
         );
         yield return Name(

@@ -24,8 +24,7 @@ public static class ProtectionRules
 
         ServiceRecord[] services =
         [
-            .. view
-                .LastingServices()
+            .. view.LastingServices()
                 .Where(service => !IsOwnJob(service.Spec) && !view.IsOfClone(service))
                 .OrderBy(static service => service.Spec.Name, StringComparer.Ordinal),
         ];

@@ -19,7 +19,10 @@ internal static class ServiceGaps
 
     private static IEnumerable<Gap> FindOfJob(StoreView view, StoreView production, ServiceRecord job)
     {
-        if (ProductionDefaults.RestartPolicyOf(view, job.Spec) != ProductionDefaults.RestartPolicyOf(production, job.Spec))
+        if (
+            ProductionDefaults.RestartPolicyOf(view, job.Spec)
+            != ProductionDefaults.RestartPolicyOf(production, job.Spec)
+        )
         {
             yield return Gap.OfService(GapKind.EndlessRetries, view, job, ClusterGaps.ProductionCommand);
         }

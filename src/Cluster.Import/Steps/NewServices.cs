@@ -73,7 +73,15 @@ internal sealed class NewServices(ImportSession session, ImportRecord record)
             {
                 await _daemon.ChangeAsync(
                     id =>
-                        _daemon.Control.CreateServiceAsync(new() { RequestId = id, Spec = service, IsImport = true }, _daemon.Soon(ct)),
+                        _daemon.Control.CreateServiceAsync(
+                            new()
+                            {
+                                RequestId = id,
+                                Spec = service,
+                                IsImport = true,
+                            },
+                            _daemon.Soon(ct)
+                        ),
                     ct
                 );
             }

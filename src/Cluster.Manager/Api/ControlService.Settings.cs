@@ -17,7 +17,10 @@ internal sealed partial class ControlService
 {
     public required RouteSettingChanges RouteChanges { private get; init; }
 
-    public override Task<UpdateClusterResponse> UpdateCluster(UpdateClusterRequest request, ServerCallContext context) =>
+    public override Task<UpdateClusterResponse> UpdateCluster(
+        UpdateClusterRequest request,
+        ServerCallContext context
+    ) =>
         Replies.Of(async () =>
         {
             CancellationToken ct = context.CancellationToken;
@@ -33,7 +36,13 @@ internal sealed partial class ControlService
             }
 
             RequestId requestId = ReadRequestId(request.RequestId);
-            Result<ClusterRecord> stored = await control.SubmitAsync(ActorOf(context), requestId, ClusterCommands.UpdateRequest, change.Apply, ct);
+            Result<ClusterRecord> stored = await control.SubmitAsync(
+                ActorOf(context),
+                requestId,
+                ClusterCommands.UpdateRequest,
+                change.Apply,
+                ct
+            );
             return DescribeSettings(stored.OrThrow());
         });
 
@@ -47,13 +56,18 @@ internal sealed partial class ControlService
         return new(request.Version, request.Spec.ToModel(), UnlockKeys.New())
         {
             Registries = [.. request.Registries.Select(ReadRegistrySettings)],
-            Routes = request.Routes is { } routes ? await RouteChanges.PrepareAsync(control.Committed.Current, routes, ct) : null,
+            Routes = request.Routes is { } routes
+                ? await RouteChanges.PrepareAsync(control.Committed.Current, routes, ct)
+                : null,
         };
     }
 
     private static Registry ReadRegistrySettings(V1.Registry registry) =>
         registry is { User: "", Password: "", Logins.Count: 0 }
-            ? registry.ToModel() with { Name = RegistryName.Parse(registry.Name).OrThrow() }
+            ? registry.ToModel() with
+            {
+                Name = RegistryName.Parse(registry.Name).OrThrow(),
+            }
             : throw Replies.Refused(ErrorKind.Invalid, "registries: set logins with SetRegistry");
 
     private static UpdateClusterResponse DescribeSettings(ClusterRecord cluster) =>

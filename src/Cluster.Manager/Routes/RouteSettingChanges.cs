@@ -12,7 +12,11 @@ namespace Cluster.Manager.Routes;
 internal sealed class RouteSettingChanges(DnsSolvers dns)
 {
     /// <summary>Refuses a DNS provider that this manager cannot use.</summary>
-    public async Task<Func<StoreView, RouteSettings, RouteSettings>> PrepareAsync(StoreSnapshot view, V1.RouteConfig change, CancellationToken ct)
+    public async Task<Func<StoreView, RouteSettings, RouteSettings>> PrepareAsync(
+        StoreSnapshot view,
+        V1.RouteConfig change,
+        CancellationToken ct
+    )
     {
         (await dns.CheckAsync(view, RouteCommands.SettingsOf(view).Acme.With(change.Acme), ct)).OrThrow();
         return (state, present) => Apply(state, present, change);

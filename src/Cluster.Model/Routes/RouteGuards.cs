@@ -54,7 +54,9 @@ public static class RouteGuards
         bool excludesCache = omitted.Contains(Auth) || steps.Length > 0;
         if (excludesCache && route.Middlewares.OfType<Caching>().Any())
         {
-            return ClusterError.Invalid($"route '{RouteSyntax.AddressOf(route)}': cache cannot be used with a login or with steps");
+            return ClusterError.Invalid(
+                $"route '{RouteSyntax.AddressOf(route)}': cache cannot be used with a login or with steps"
+            );
         }
 
         return RouteValidator.Validate(guarded) is { } error ? error : guarded;

@@ -6,7 +6,8 @@ namespace Cluster.Benchmarks.Swarm;
 /// <param name="Name">The path from the top of the clone.</param>
 internal sealed record MarkedPage(string Name)
 {
-    private const string Begin = "<!-- headline -->", End = "<!-- /headline -->";
+    private const string Begin = "<!-- headline -->",
+        End = "<!-- /headline -->";
 
     private string FullPath => Path.Combine(BenchmarkLab.FindTop(), Name);
 

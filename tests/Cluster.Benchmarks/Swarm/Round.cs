@@ -11,7 +11,11 @@ internal sealed class Round(BenchmarkLab lab, DockerEngine engine, SwarmOptions 
     public const string ClientHost = "m1";
 
     /// <summary>How the titles of the measurements begin that the README quotes. Those of memory follow the node's role.</summary>
-    public const string Update = "Rolling update", Scale = "Scale", NodeLoss = "Node loss", AfterStart = "after start", Idle = "idle";
+    public const string Update = "Rolling update",
+        Scale = "Scale",
+        NodeLoss = "Node loss",
+        AfterStart = "after start",
+        Idle = "idle";
 
     public static readonly string[] Managers = ["m1", "m2", "m3"];
     public static readonly string[] Workers = ["w1", "w2"];

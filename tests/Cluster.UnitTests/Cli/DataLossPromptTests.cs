@@ -10,8 +10,10 @@ namespace Cluster.UnitTests.Cli;
 /// <summary>Commands that delete what nothing brings back ask on a terminal, and never in a script.</summary>
 public sealed class DataLossPromptTests : IAsyncLifetime
 {
-    private const string VolumeQuestion = "This deletes volume data with the data that a service has stored in it. Continue?";
-    private const string StackQuestion = "The data of stack shop stays, but this deletes secrets that it may need: shop_password. Continue?";
+    private const string VolumeQuestion =
+        "This deletes volume data with the data that a service has stored in it. Continue?";
+    private const string StackQuestion =
+        "The data of stack shop stays, but this deletes secrets that it may need: shop_password. Continue?";
     private const string LeaveQuestion = "Without another manager or a backup, the cluster is lost. Continue?";
 
     private readonly NodeVolumes _volumes = new()
@@ -90,7 +92,11 @@ public sealed class DataLossPromptTests : IAsyncLifetime
         _volumes.Snapshots.Add(new NodeSnapshot { Volume = "data", Name = "before-upgrade" });
         _daemon.Input = "n\n";
 
-        Assert.Contains("and its replicas and its snapshot.", await _daemon.FailAsync("volume", "rm", "data"), StringComparison.Ordinal);
+        Assert.Contains(
+            "and its replicas and its snapshot.",
+            await _daemon.FailAsync("volume", "rm", "data"),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -118,10 +124,24 @@ public sealed class DataLossPromptTests : IAsyncLifetime
     {
         Service db = Records.Web();
         db.Spec.Labels[StackRecord.Label] = "shop";
-        db.Spec.Container.Mounts.Add(new Mount { Type = MountType.Volume, Source = "shop_data", Target = "/data" });
+        db.Spec.Container.Mounts.Add(
+            new Mount
+            {
+                Type = MountType.Volume,
+                Source = "shop_data",
+                Target = "/data",
+            }
+        );
         foreach (string name in (string[])["shop_password", "external"])
         {
-            db.Spec.Container.Files.Add(new FileReference { Kind = FileKind.Secret, Name = name, Target = name });
+            db.Spec.Container.Files.Add(
+                new FileReference
+                {
+                    Kind = FileKind.Secret,
+                    Name = name,
+                    Target = name,
+                }
+            );
             _daemon.Control.Files.Add(Records.File(FileKind.Secret, name));
         }
 

@@ -28,7 +28,10 @@ public sealed class HelpTests
     [Fact]
     public void Every_top_level_command_is_in_one_group() =>
         Assert.Equal(
-            _tree.Root.Subcommands.Where(static one => !one.Hidden).Select(static one => one.Name).Order(StringComparer.Ordinal),
+            _tree
+                .Root.Subcommands.Where(static one => !one.Hidden)
+                .Select(static one => one.Name)
+                .Order(StringComparer.Ordinal),
             HelpGroups.TopLevel.SelectMany(static group => group.Names.Split(' ')).Order(StringComparer.Ordinal)
         );
 
@@ -59,9 +62,17 @@ public sealed class HelpTests
     {
         foreach ((string path, Command command) in _tree.All)
         {
-            string[] labels = [.. (await HelpAsync(path, isTerminal: false)).Select(static line => line.Trim().Split("  ")[0])];
-            string[] names = [.. labels.Where(static label => label.StartsWith('-')).SelectMany(static label => label.Split(' '))];
-            Assert.All(command.Options, flag => Assert.Equal(flag.Hidden ? 0 : 1, names.Count(name => name == flag.Name)));
+            string[] labels =
+            [
+                .. (await HelpAsync(path, isTerminal: false)).Select(static line => line.Trim().Split("  ")[0]),
+            ];
+            string[] names =
+            [
+                .. labels.Where(static label => label.StartsWith('-')).SelectMany(static label => label.Split(' ')),
+            ];
+            Assert.All(command.Options, flag =>
+                Assert.Equal(flag.Hidden ? 0 : 1, names.Count(name => name == flag.Name))
+            );
         }
     }
 
@@ -97,11 +108,18 @@ public sealed class HelpTests
         Assert.DoesNotContain(shown, static line => line.Length > ScreenColumns && WordsOf([line]).Length > 1);
     }
 
-    private static string[] WordsOf(string[] lines) => string.Join(' ', lines).Split(' ', StringSplitOptions.RemoveEmptyEntries);
+    private static string[] WordsOf(string[] lines) =>
+        string.Join(' ', lines).Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
     private static async Task<string[]> HelpAsync(string path, bool isTerminal)
     {
-        CliResult help = await CliResult.OfAsync(static _ => null, null, [.. WordsOf([path]), "--help"], "", isTerminal);
+        CliResult help = await CliResult.OfAsync(
+            static _ => null,
+            null,
+            [.. WordsOf([path]), "--help"],
+            "",
+            isTerminal
+        );
         Assert.Equal((0, ""), (help.ExitCode, help.Error));
         return help.Output.TrimEnd('\n').Split('\n');
     }

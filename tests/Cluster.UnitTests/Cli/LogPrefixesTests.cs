@@ -31,7 +31,10 @@ public sealed class LogPrefixesTests
                 }
             );
 
-            Assert.Equal($"web.{number}@w{number}    | ", (await prefixes.OfAsync(line, CancellationToken.None)).Prefix);
+            Assert.Equal(
+                $"web.{number}@w{number}    | ",
+                (await prefixes.OfAsync(line, CancellationToken.None)).Prefix
+            );
         }
     }
 }

@@ -122,9 +122,21 @@ public sealed class RemovalFlagTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("eth1:9090:90 eth2:9090:90 127.0.0.1:9090:90", "9090:91", "eth1:9090:91 eth2:9090:91 127.0.0.1:9090:91")]
-    [InlineData("published=9090,target=90,allow=10.0.0.2", "eth1:9090:90", "published=9090,target=90,address=eth1,allow=10.0.0.2")]
-    [InlineData("eth1:9090:90", "published=9090,target=90,allow=10.0.0.2", "published=9090,target=90,address=eth1,allow=10.0.0.2")]
+    [InlineData(
+        "eth1:9090:90 eth2:9090:90 127.0.0.1:9090:90",
+        "9090:91",
+        "eth1:9090:91 eth2:9090:91 127.0.0.1:9090:91"
+    )]
+    [InlineData(
+        "published=9090,target=90,allow=10.0.0.2",
+        "eth1:9090:90",
+        "published=9090,target=90,address=eth1,allow=10.0.0.2"
+    )]
+    [InlineData(
+        "eth1:9090:90",
+        "published=9090,target=90,allow=10.0.0.2",
+        "published=9090,target=90,address=eth1,allow=10.0.0.2"
+    )]
     [InlineData("eth1:9090:90", "eth2:9090:90", "eth1:9090:90 eth2:9090:90")]
     public async Task Only_a_removal_drops_the_restriction_of_a_port(string before, string added, string expected)
     {
@@ -132,7 +144,10 @@ public sealed class RemovalFlagTests : IAsyncLifetime
 
         await UpdateAsync("--publish-add", added);
 
-        Assert.Equal(Exposure.PrivatePortTests.SpecOf(expected).Ports, Spec.ToModel().Ports.Where(static port => port.PublishedPort == 9090));
+        Assert.Equal(
+            Exposure.PrivatePortTests.SpecOf(expected).Ports,
+            Spec.ToModel().Ports.Where(static port => port.PublishedPort == 9090)
+        );
     }
 
     [Fact]

@@ -66,7 +66,10 @@ public sealed class SpellingTests
 
         Assert.Same(_tree.Find("auth rule create").Command, _tree.Find("auth rule add").Command);
         Assert.DoesNotMatch(WordPattern("add"), (await CliResult.OfAsync("auth", "rule", "--help")).Output);
-        Assert.Equal(["create", "ls", "rm", ""], (await CliResult.OfAsync($"[suggest:{Line.Length}]", Line)).Output.Split('\n'));
+        Assert.Equal(
+            ["create", "ls", "rm", ""],
+            (await CliResult.OfAsync($"[suggest:{Line.Length}]", Line)).Output.Split('\n')
+        );
     }
 
     /// <summary>Docker's <c>prune</c> commands show Docker's <c>--force</c>.</summary>
@@ -76,14 +79,11 @@ public sealed class SpellingTests
         (string Path, Option Flag)[] skipping = [.. Described("(not (prompt|ask)|without) (for )?confirmation")];
 
         Assert.Contains(skipping, static one => one.Path == "cert revoke");
-        Assert.All(
-            skipping,
-            static one =>
-            {
-                Assert.Equal(one.Path.EndsWith(" prune", StringComparison.Ordinal) ? "--force" : "--yes", one.Flag.Name);
-                Assert.True(Spelling.Accepts(one.Flag, "--yes"), one.Path);
-            }
-        );
+        Assert.All(skipping, static one =>
+        {
+            Assert.Equal(one.Path.EndsWith(" prune", StringComparison.Ordinal) ? "--force" : "--yes", one.Flag.Name);
+            Assert.True(Spelling.Accepts(one.Flag, "--yes"), one.Path);
+        });
     }
 
     [Theory]
@@ -100,7 +100,9 @@ public sealed class SpellingTests
         (string Path, Option Flag)[] flags = [.. Described(description)];
 
         Assert.NotEmpty(flags);
-        Assert.Empty(flags.Where(one => !Regex.IsMatch(one.Flag.Name, name)).Select(static one => $"{one.Path} {one.Flag.Name}"));
+        Assert.Empty(
+            flags.Where(one => !Regex.IsMatch(one.Flag.Name, name)).Select(static one => $"{one.Path} {one.Flag.Name}")
+        );
     }
 
     [Theory]
@@ -149,7 +151,8 @@ public sealed class SpellingTests
 
     private static string WordPattern(string word) => $"(?<![a-z-]){word}(?![a-z-])";
 
-    private OptionResult Given(string line) => _tree.Find(line).Children.OfType<OptionResult>().Single(static one => !one.Implicit);
+    private OptionResult Given(string line) =>
+        _tree.Find(line).Children.OfType<OptionResult>().Single(static one => !one.Implicit);
 
     private IEnumerable<(string Path, Option Flag)> Described(string pattern) =>
         _tree.Flags.Where(one => Regex.IsMatch(one.Flag.Description ?? "", pattern, RegexOptions.IgnoreCase));

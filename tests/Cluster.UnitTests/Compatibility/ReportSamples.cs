@@ -28,7 +28,10 @@ internal static class ReportSamples
         status.Problems[0] = random.Next<ProblemRecord>().ToProto();
         yield return ("status", StatusJson.Of(new StatusReport(status) { Unprotected = 1 }));
         yield return ("doctor", DoctorReport.ToJson([Fill(new V1.HostReport())]));
-        JsonObject production = new() { ["Unprotected"] = UnprotectedList.ToJson(Fill(new V1.ListUnprotectedResponse())) };
+        JsonObject production = new()
+        {
+            ["Unprotected"] = UnprotectedList.ToJson(Fill(new V1.ListUnprotectedResponse())),
+        };
         yield return ("doctor --production", production);
         yield return ("explain --without", ForecastJson.Of(Fill(new V1.FailureForecast())));
         yield return ("route logs", RouteLogFormat.ToJson(new V1.RouteLogEntry()));

@@ -24,7 +24,9 @@ public sealed class GuardCommandTests : IAsyncLifetime
     [Fact]
     public async Task An_update_names_the_guards_that_it_keeps_and_how_to_drop_them()
     {
-        await RunAsync($"{Create} --name web --route a.test,allow=10.0.0.2 -p published=81,target=80,allow=10.0.0.3 web:1");
+        await RunAsync(
+            $"{Create} --name web --route a.test,allow=10.0.0.2 -p published=81,target=80,allow=10.0.0.3 web:1"
+        );
 
         CliResult kept = await RunAsync("service update -d --route-add a.test,maintenance --publish-add 81:8080 web");
 
@@ -34,10 +36,20 @@ public sealed class GuardCommandTests : IAsyncLifetime
             kept.Error
         );
 
-        CliResult opened = await RunAsync("service update -d --route-rm a.test --route-add a.test --publish-rm 81:8080 --publish-add 81:8080 web");
+        CliResult opened = await RunAsync(
+            "service update -d --route-rm a.test --route-add a.test --publish-rm 81:8080 --publish-add 81:8080 web"
+        );
 
-        Assert.Contains("port 81:8080/tcp becomes public (it was on all addresses for 10.0.0.3)", opened.Error, StringComparison.Ordinal);
-        Assert.Contains("route a.test becomes public (it was on all addresses for 10.0.0.2)", opened.Error, StringComparison.Ordinal);
+        Assert.Contains(
+            "port 81:8080/tcp becomes public (it was on all addresses for 10.0.0.3)",
+            opened.Error,
+            StringComparison.Ordinal
+        );
+        Assert.Contains(
+            "route a.test becomes public (it was on all addresses for 10.0.0.2)",
+            opened.Error,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -53,7 +65,8 @@ public sealed class GuardCommandTests : IAsyncLifetime
     [Fact]
     public async Task Removing_a_stack_does_so_too()
     {
-        const string File = "services: {admin: {image: 'admin:1', deploy: {replicas: 0}, x-cluster-routes: ['a.test/admin,allow=10.0.0.2']}}";
+        const string File =
+            "services: {admin: {image: 'admin:1', deploy: {replicas: 0}, x-cluster-routes: ['a.test/admin,allow=10.0.0.2']}}";
         await RunAsync($"{Create} --name web --route a.test web:1");
         await RunAsync("stack deploy -d --resolve-image never -c - back", File);
 
@@ -62,7 +75,12 @@ public sealed class GuardCommandTests : IAsyncLifetime
 
     private async Task<CliResult> RunAsync(string line, string input = "")
     {
-        CliResult result = await CliResult.OfAsync(static _ => null, secret: null, ["--socket", _node.Socket, .. line.Split(' ')], input);
+        CliResult result = await CliResult.OfAsync(
+            static _ => null,
+            secret: null,
+            ["--socket", _node.Socket, .. line.Split(' ')],
+            input
+        );
         Assert.True(result.ExitCode == 0, result.Error);
         return result;
     }

@@ -16,7 +16,10 @@ public sealed class KeptRestrictionsTests
     [Fact]
     public void The_earlier_version_returns_behind_the_narrowed_port()
     {
-        ServiceRecord web = RollBack("ports: ['81:80']", "ports: [{target: 8080, published: 81, x-cluster-allow: [10.0.0.2]}]");
+        ServiceRecord web = RollBack(
+            "ports: ['81:80']",
+            "ports: [{target: 8080, published: 81, x-cluster-allow: [10.0.0.2]}]"
+        );
 
         PortSpec port = Assert.Single(web.Spec.Ports);
         Assert.Equal((80, "on all addresses for 10.0.0.2"), (port.TargetPort, port.Restriction?.ToString()));
@@ -25,7 +28,9 @@ public sealed class KeptRestrictionsTests
 
     [Fact]
     public void A_port_that_the_update_has_opened_closes_again() =>
-        Assert.True(Assert.Single(RollBack("ports: ['127.0.0.1:81:80']", "ports: ['81:80']").Spec.Ports).IsLoopbackOnly);
+        Assert.True(
+            Assert.Single(RollBack("ports: ['127.0.0.1:81:80']", "ports: ['81:80']").Spec.Ports).IsLoopbackOnly
+        );
 
     [Theory]
     [InlineData("a.test,port=80", "a.test,port=81,timeout=5s," + Login, "a.test,port=80," + Login)]
@@ -48,13 +53,18 @@ public sealed class KeptRestrictionsTests
     private static ServiceRecord RollBack(string before, string update)
     {
         ReleaseScene scene = new();
-        scene.Control.Change(static tx => tx.Put(tx.Cluster! with { Spec = tx.Cluster!.Spec with { Production = true } }));
+        scene.Control.Change(static tx =>
+            tx.Put(tx.Cluster! with { Spec = tx.Cluster!.Spec with { Production = true } })
+        );
         scene.Deploy(Entry("web:1", $"{before}, {RollsBack}"));
 
         scene.Deploy(Entry("web:bad", $"{update}, {RollsBack}"));
 
         ServiceRecord web = scene.Service("web");
-        Assert.Equal(("web:1", true), (web.Spec.Container.Image, web.Update!.Message.StartsWith("rolled back", StringComparison.Ordinal)));
+        Assert.Equal(
+            ("web:1", true),
+            (web.Spec.Container.Image, web.Update!.Message.StartsWith("rolled back", StringComparison.Ordinal))
+        );
         Assert.Equal(ReleaseState.Failed, scene.Release.State);
         return web;
     }

@@ -144,7 +144,11 @@ public sealed class GitSyncTests
         ServiceSpec web = _scene.State.FindServiceByName("app_web")!.Spec;
         Assert.Equal(("web:1", narrowed), (web.Container.Image, Assert.Single(web.Ports)));
 
-        StackSpec Publishing(string image, PortSpec port) => Spec(image) with { Services = [Spec(image).Services[0] with { Ports = [port] }] };
+        StackSpec Publishing(string image, PortSpec port) =>
+            Spec(image) with
+            {
+                Services = [Spec(image).Services[0] with { Ports = [port] }],
+            };
     }
 
     [Fact]

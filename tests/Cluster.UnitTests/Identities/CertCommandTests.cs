@@ -67,7 +67,11 @@ public sealed class CertCommandTests : IAsyncLifetime
     {
         await OkAsync("node update --production --encrypt-traffic=false --yes");
 
-        Assert.Contains("--role is required", await FailAsync($"cert issue ann -o {FileOf("ann")}"), StringComparison.Ordinal);
+        Assert.Contains(
+            "--role is required",
+            await FailAsync($"cert issue ann -o {FileOf("ann")}"),
+            StringComparison.Ordinal
+        );
         Assert.Equal("", await OkAsync("cert ls --quiet"));
 
         await IssueAsync("ann", "--role operator");

@@ -35,7 +35,10 @@ public sealed class ImportPlanTests
     {
         _scene.Source = _scene.Source with { ShiftingNodes = [B] };
         ImportPlan plan = _scene.Plan();
-        Cluster.Import.ImportReport report = new() { Steps = { new(Cluster.Import.ImportAction.Import, plan.Record, plan.Findings) } };
+        Cluster.Import.ImportReport report = new()
+        {
+            Steps = { new(Cluster.Import.ImportAction.Import, plan.Record, plan.Findings) },
+        };
 
         JsonNode step = Cluster.Cli.Import.ImportJson.Of(report)["Steps"]![0]!;
 

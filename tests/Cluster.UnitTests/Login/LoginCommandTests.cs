@@ -161,7 +161,8 @@ public sealed class LoginCommandTests : LoginScene
     {
         await AddJobsAsync();
         string value = variable == "CLUSTER_SOCKET" ? Daemon.Socket : "default";
-        string warning = $"warning: {variable}={value} overrides the current context, shop: unset {variable}, or give --context shop";
+        string warning =
+            $"warning: {variable}={value} overrides the current context, shop: unset {variable}, or give --context shop";
         CliResult plain = await JobAsync(Provider.Sign(Provider.Job()), "--name", "shop");
         Assert.DoesNotContain("warning", plain.Error, StringComparison.Ordinal);
 

@@ -59,7 +59,9 @@ public sealed class ProductionCommandTests : IAsyncLifetime
 
         await _daemon.OkAsync($"{Switch} --volume-copies 3".Split(' '));
 
-        Assert.True(Sent.Last() is { DryRun: false, Spec: { Production: true, EncryptTraffic: false, VolumeCopies: 3 } });
+        Assert.True(
+            Sent.Last() is { DryRun: false, Spec: { Production: true, EncryptTraffic: false, VolumeCopies: 3 } }
+        );
     }
 
     [Fact]

@@ -148,7 +148,9 @@ public sealed class ProductionDefaultsTests : UpdateTests
         DeployOrder order = OrderOf($"services: {{db: {{image: db, volumes: ['{mount}']}}}}{Volumes}");
 
         ClusterError ofStack = Scene.Refuses(t => order.Apply(t, Scene.Ids));
-        ClusterError ofService = Scene.Refuses(t => new ServiceOrders(t, null, Scene.Ids).Create(order.Spec.Services[0]));
+        ClusterError ofService = Scene.Refuses(t =>
+            new ServiceOrders(t, null, Scene.Ids).Create(order.Spec.Services[0])
+        );
 
         Assert.Contains("/data of service app_db. Add x-cluster-data", ofStack.Message, StringComparison.Ordinal);
         Assert.Contains("/data of service app_db", ofService.Message, StringComparison.Ordinal);

@@ -65,22 +65,22 @@ internal sealed class ProtectedScene
     /// <summary>Runs a service with one replica, a health check and a memory limit.</summary>
     public ServiceId Run(string name, Func<ServiceSpec, ServiceSpec> change)
     {
-        ServiceId id = Control.AddService(name, 1, spec =>
-            change(
+        ServiceId id = Control.AddService(name, 1, spec => change(
                 spec with
                 {
                     Container = spec.Container with { HealthCheck = new() { Test = ["CMD", "true"] } },
                     Resources = new() { Limits = new(0, 64 << 20) },
                 }
-            )
-        );
+            ));
         Control.AgentsObey();
         Assert.All(Control.CurrentOf(id), static task => Assert.True(task.IsReady, task.Status.Error));
         return id;
     }
 
     public void Set(Func<ClusterSpec, ClusterSpec> change) =>
-        Control.Change(transaction => transaction.Put(transaction.Cluster! with { Spec = change(transaction.Cluster.Spec) }));
+        Control.Change(transaction =>
+            transaction.Put(transaction.Cluster! with { Spec = change(transaction.Cluster.Spec) })
+        );
 
     public void SetProduction(bool isOn) => Set(spec => spec with { Production = isOn });
 

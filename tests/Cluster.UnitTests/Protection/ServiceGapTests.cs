@@ -83,7 +83,9 @@ public sealed class ServiceGapTests
         Assert.Equal("shop", _scene.Find()[0].Stack);
 
         CloneInfo clone = new RandomModel(0).Next<CloneInfo>();
-        _scene.Control.Change(transaction => transaction.Put(transaction.GetStack(stack.Id)! with { CloneInfo = clone }));
+        _scene.Control.Change(transaction =>
+            transaction.Put(transaction.GetStack(stack.Id)! with { CloneInfo = clone })
+        );
         _scene.AssertGaps();
     }
 

@@ -50,7 +50,10 @@ public sealed class SettingsCommandTests : IAsyncLifetime
         Assert.Equal((0, ""), (applied.ExitCode, applied.Error));
         Assert.Contains("log-retention-size: 1g -> 1234567\n", applied.Output, StringComparison.Ordinal);
         Assert.Matches(@"registry.r.test.ca-cert: """" -> \(PEM \w+\)\n", applied.Output);
-        Assert.Equal((await _node.Control.GetClusterAsync(new())).Cluster.Spec, (await other.Control.GetClusterAsync(new())).Cluster.Spec);
+        Assert.Equal(
+            (await _node.Control.GetClusterAsync(new())).Cluster.Spec,
+            (await other.Control.GetClusterAsync(new())).Cluster.Spec
+        );
         Assert.Equal(await OkAsync(Export), (await RunAsync(Export, node: other)).Output);
         CliResult routes = await RunAsync("route config", node: other);
         Assert.Equal((await OkAsync("route config")).Replace(Binding, "", StringComparison.Ordinal), routes.Output);
@@ -95,21 +98,36 @@ public sealed class SettingsCommandTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("cert-expirey: 1h", "input:2: unknown key 'cert-expirey' (did you mean cert-expiry?): use production, autolock,")]
+    [InlineData(
+        "cert-expirey: 1h",
+        "input:2: unknown key 'cert-expirey' (did you mean cert-expiry?): use production, autolock,"
+    )]
     [InlineData("route:\n  acme: off\n  acme-eab-kid: me", "input:4: unknown key 'route.acme-eab-kid'")]
     [InlineData("route: off", "input:2: route must have indented lines")]
     [InlineData("autolock: yes", "input:2: autolock: unknown value 'yes': use true or false")]
     [InlineData("volume-copies: [2]", "input:2: volume-copies: give a single value")]
     [InlineData("auto-rebalance: two", "input:2: auto-rebalance: 'two' is not a whole number")]
     [InlineData("cert-expiry: 1m", "input:2: cert-expiry: certificate expiry 1m0s is not allowed")]
-    [InlineData("data-path-port: 4000", "input:2: data-path-port: 'cluster node init' has set it to 4789, and it cannot change")]
-    [InlineData("route:\n  trusted-proxies:", "input:3: route.trusted-proxies: give a list of single values, or [] for none")]
+    [InlineData(
+        "data-path-port: 4000",
+        "input:2: data-path-port: 'cluster node init' has set it to 4789, and it cannot change"
+    )]
+    [InlineData(
+        "route:\n  trusted-proxies:",
+        "input:3: route.trusted-proxies: give a list of single values, or [] for none"
+    )]
     [InlineData("route: {access-log: some}", "route.access-log: unknown value 'some': use on, errors, off")]
     [InlineData("route: {acme-ca-cert: ca.pem}", "must be the text of PEM certificates")]
     [InlineData("route: {health-port: 443}", "443")]
     [InlineData("route: {acme-dns-provider: httpreq, acme-dns-secret: dns}", "secret dns does not exist")]
-    [InlineData("route: {access-log: 'off'}\nregistry: {r.test: {mirror: r.test}}", "'r.test' is not the name of another registry")]
-    [InlineData("registry: {r.test: {password: x}}", "unknown key 'registry.r.test.password': use mirror, insecure, ca-cert")]
+    [InlineData(
+        "route: {access-log: 'off'}\nregistry: {r.test: {mirror: r.test}}",
+        "'r.test' is not the name of another registry"
+    )]
+    [InlineData(
+        "registry: {r.test: {password: x}}",
+        "unknown key 'registry.r.test.password': use mirror, insecure, ca-cert"
+    )]
     [InlineData("task-history-limit: 8", "invalid YAML at line 2")]
     public async Task A_mistake_anywhere_changes_nothing(string mistake, string expected)
     {
@@ -131,7 +149,10 @@ public sealed class SettingsCommandTests : IAsyncLifetime
     {
         CliResult result = await RunAsync($"{Apply} --format json", "autolock: true");
 
-        Assert.Equal("""{"DryRun":false,"Changes":[{"Key":"autolock","Old":false,"New":true}]}""" + "\n", result.Output);
+        Assert.Equal(
+            """{"DryRun":false,"Changes":[{"Key":"autolock","Old":false,"New":true}]}""" + "\n",
+            result.Output
+        );
         Assert.Contains(await _node.UnlockKeyAsync(), result.Error, StringComparison.Ordinal);
         Assert.DoesNotContain(await _node.UnlockKeyAsync(), await OkAsync(Export), StringComparison.Ordinal);
     }
@@ -145,7 +166,11 @@ public sealed class SettingsCommandTests : IAsyncLifetime
         CliResult unasked = await RunAsync($"node settings apply {path}");
 
         Assert.Equal(1, unasked.ExitCode);
-        Assert.StartsWith("production: false -> true\nvolume-copies: 1 -> 2\n- ", unasked.Output, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "production: false -> true\nvolume-copies: 1 -> 2\n- ",
+            unasked.Output,
+            StringComparison.Ordinal
+        );
         Assert.Contains("encrypt-traffic stays false, as the file says", unasked.Error, StringComparison.Ordinal);
         Assert.False((await _node.Control.GetClusterAsync(new())).Cluster.Spec.Production);
 
@@ -171,11 +196,16 @@ public sealed class SettingsCommandTests : IAsyncLifetime
     [Fact]
     public void An_external_ca_is_written_with_its_certificate()
     {
-        Setting<ClusterSpec> setting = ClusterSpecSettings.Table.Settings.Single(static one => one.Key == "external-ca");
+        Setting<ClusterSpec> setting = ClusterSpecSettings.Table.Settings.Single(static one =>
+            one.Key == "external-ca"
+        );
         ClusterSpec spec = new();
         ClusterSpec copy = new();
         string root = WriteRoot(withKey: false);
-        setting.Write(spec, [$"protocol=cfssl,url=https://ca.test/sign,cacert={root}", "protocol=cfssl,url=https://b.test"]);
+        setting.Write(
+            spec,
+            [$"protocol=cfssl,url=https://ca.test/sign,cacert={root}", "protocol=cfssl,url=https://b.test"]
+        );
         File.Delete(root);
 
         setting.Write(copy, setting.Read(spec));
@@ -188,7 +218,15 @@ public sealed class SettingsCommandTests : IAsyncLifetime
     public void Every_setting_of_route_config_without_a_secret_is_a_key()
     {
         RouteConfigCommand command = new(new CliContext { RawOutput = TextWriter.Null, RawError = TextWriter.Null });
-        string[] others = ["acme-eab-kid", "acme-eab-key-file", "trusted-proxies-file", "proxy-protocol-from-file", "print-root", "format"];
+        string[] others =
+        [
+            "acme-eab-kid",
+            "acme-eab-key-file",
+            "trusted-proxies-file",
+            "proxy-protocol-from-file",
+            "print-root",
+            "format",
+        ];
 
         Assert.Equal(
             RoutingSettings.Table.Settings.Select(static setting => setting.Key).Order(StringComparer.Ordinal),
@@ -219,7 +257,10 @@ public sealed class SettingsCommandTests : IAsyncLifetime
     {
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         CertificateRequest request = new("CN=root", key, HashAlgorithmName.SHA256);
-        using X509Certificate2 root = request.CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(79));
+        using X509Certificate2 root = request.CreateSelfSigned(
+            DateTimeOffset.UnixEpoch,
+            DateTimeOffset.UnixEpoch.AddYears(79)
+        );
         string path = Path.Combine(_directory, "root.pem");
         File.WriteAllText(path, $"{(withKey ? key.ExportPkcs8PrivateKeyPem() : "")}\n{root.ExportCertificatePem()}");
         return path;
@@ -233,5 +274,10 @@ public sealed class SettingsCommandTests : IAsyncLifetime
     }
 
     private Task<CliResult> RunAsync(string line, string input = "", NodeDaemon? node = null) =>
-        CliResult.OfAsync(static _ => null, secret: null, ["--socket", (node ?? _node).Socket, .. line.Split(' ')], input);
+        CliResult.OfAsync(
+            static _ => null,
+            secret: null,
+            ["--socket", (node ?? _node).Socket, .. line.Split(' ')],
+            input
+        );
 }

@@ -78,7 +78,11 @@ public sealed class StackOperationTests : IAsyncLifetime
         if (migrates)
         {
             ServiceSpec migration = new(ServiceOf(Own, "migrate")) { Mode = ServiceMode.ReplicatedJob, Replicas = 1 };
-            ServiceDependency completion = new() { Service = migration.Name, Condition = DependencyCondition.Completed };
+            ServiceDependency completion = new()
+            {
+                Service = migration.Name,
+                Condition = DependencyCondition.Completed,
+            };
             request.Spec.Services[0].DependsOn.Add(completion);
             request.Spec.Services.Add(migration);
         }

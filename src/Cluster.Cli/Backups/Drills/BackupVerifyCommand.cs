@@ -59,7 +59,14 @@ internal sealed class BackupVerifyCommand : CliCommand
 
             ServiceRecord drill = await jobs.FindAsync(removed, ct) ?? throw NoSuchDrill(removed);
             await jobs.RemoveAsync(drill, ct);
-            _result = new DrillStatus(drill with { Spec = drill.Spec with { Schedule = null }, Job = new() }, Run: null);
+            _result = new DrillStatus(
+                drill with
+                {
+                    Spec = drill.Spec with { Schedule = null },
+                    Job = new(),
+                },
+                Run: null
+            );
             return;
         }
 
@@ -151,7 +158,10 @@ internal sealed class BackupVerifyCommand : CliCommand
             throw new CliException($"drills and {restore}");
         }
 
-        RunFollower follower = new(daemon, Context, "drill") { OnEnd = (ended, run) => _result = new DrillStatus(ended, run) };
+        RunFollower follower = new(daemon, Context, "drill")
+        {
+            OnEnd = (ended, run) => _result = new DrillStatus(ended, run),
+        };
         if (present is not null)
         {
             await follower.WaitUntilIdleAsync(present, ct);

@@ -53,7 +53,9 @@ internal static class BackupJson
         JsonObject json = [];
         foreach (string period in RetentionPolicy.Periods)
         {
-            json[char.ToUpperInvariant(period[0]) + period[1..]] = policy.Counts.TryGetValue(period, out int count) ? count : 0;
+            json[char.ToUpperInvariant(period[0]) + period[1..]] = policy.Counts.TryGetValue(period, out int count)
+                ? count
+                : 0;
         }
 
         return json;

@@ -47,7 +47,10 @@ internal sealed class BackupStatusCommand : CliCommand
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
         BackupStatus status = await ReadAsync(daemon, ct);
-        status = status with { Drills = [.. (await new DrillJobs(daemon, Context).ListAsync(ct)).Select(DrillStatus.Of)] };
+        status = status with
+        {
+            Drills = [.. (await new DrillJobs(daemon, Context).ListAsync(ct)).Select(DrillStatus.Of)],
+        };
         await (Report.IsRequested ? Report.WriteAsync(BackupJson.Of(status)) : PrintAsync(status));
     }
 
@@ -60,14 +63,20 @@ internal sealed class BackupStatusCommand : CliCommand
                 ?? throw new CliException(
                     "the cluster has no scheduled backup: ask an administrator, or use 'cluster volume backup create --to REPOSITORY'"
                 );
-        BackupStatus status = new(job, await DataReport.ReadLeftOutAsync(daemon, BackupSchedule.Of(job.Spec).Scope, ct));
+        BackupStatus status = new(
+            job,
+            await DataReport.ReadLeftOutAsync(daemon, BackupSchedule.Of(job.Spec).Scope, ct)
+        );
         if (await FindRestoreAsync(daemon, ct) is { } restore)
         {
             return status with { Problem = restore };
         }
 
         List<TaskRecord> tasks = await daemon.ListTasksAsync(job.Id.ToString(), "", ct);
-        if (status.LastRun?.State == JobRunState.Completed || tasks.MaxBy(static one => one.Meta.CreatedVersion) is not { } task)
+        if (
+            status.LastRun?.State == JobRunState.Completed
+            || tasks.MaxBy(static one => one.Meta.CreatedVersion) is not { } task
+        )
         {
             return status;
         }
@@ -80,8 +89,16 @@ internal sealed class BackupStatusCommand : CliCommand
     private async Task PrintAsync(BackupStatus status)
     {
         await PrintSettingsAsync(Output, status.Job);
-        await PrintAsync(Output, "Last run", status.LastRun is { } last ? $"{Describe(last.StartedAt)}: {Describe(last.State)}" : "none");
-        await PrintAsync(Output, "Last success", status.LastSuccess is { } success ? Describe(success.EndedAt) : "none");
+        await PrintAsync(
+            Output,
+            "Last run",
+            status.LastRun is { } last ? $"{Describe(last.StartedAt)}: {Describe(last.State)}" : "none"
+        );
+        await PrintAsync(
+            Output,
+            "Last success",
+            status.LastSuccess is { } success ? Describe(success.EndedAt) : "none"
+        );
         foreach (string line in status.LeftOut.Lines)
         {
             await Output.WriteLineAsync(line);

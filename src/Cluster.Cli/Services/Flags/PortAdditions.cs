@@ -20,7 +20,9 @@ internal static class PortAdditions
             return earlier.Select(old => Replace(old, port));
         }
 
-        PortSpec? replaced = earlier.FirstOrDefault(old => old.AddressText is null || old.AddressText == port.AddressText);
+        PortSpec? replaced = earlier.FirstOrDefault(old =>
+            old.AddressText is null || old.AddressText == port.AddressText
+        );
         return [replaced is null ? port : Replace(replaced, port)];
     }
 

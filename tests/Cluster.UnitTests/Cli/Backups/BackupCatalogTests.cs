@@ -122,7 +122,9 @@ public sealed class BackupCatalogTests
         Add("a", day: 1);
         Add("b", day: 2);
 
-        IEnumerable<string> expired = Catalog.FindExpired(Own, Original, RetentionPolicy.Parse("last=1")).Select(one => one.Id);
+        IEnumerable<string> expired = Catalog
+            .FindExpired(Own, Original, RetentionPolicy.Parse("last=1"))
+            .Select(one => one.Id);
 
         Assert.Equal(["a-data", "a-record", "a-state"], expired.Order(StringComparer.Ordinal));
     }
@@ -226,11 +228,20 @@ public sealed class BackupCatalogTests
     }
 
     /// <summary>Adds a run. Without a number of errors it has no record, and without a volume id no volume.</summary>
-    private void Add(string id, int day, int? errors = 0, int? volumeId = 1, string cluster = Own, ulong? incarnation = null)
+    private void Add(
+        string id,
+        int day,
+        int? errors = 0,
+        int? volumeId = 1,
+        string cluster = Own,
+        ulong? incarnation = null
+    )
     {
         DateTimeOffset time = Monday.AddDays(day);
         string[] tags = [$"backup={id}", $"cluster={cluster}"];
-        string[] state = incarnation is null ? ["file=cluster.backup"] : ["file=cluster.backup", $"incarnation={incarnation}"];
+        string[] state = incarnation is null
+            ? ["file=cluster.backup"]
+            : ["file=cluster.backup", $"incarnation={incarnation}"];
         _snapshots.Add(new($"{id}-state", "(cluster)", time, [.. tags, .. state]) { IsOfVolume = false });
         if (volumeId is { } volume)
         {

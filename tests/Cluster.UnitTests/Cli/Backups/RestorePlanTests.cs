@@ -45,7 +45,10 @@ public sealed class RestorePlanTests
         SavedState state = _old.Save();
         string[] tags = [ClusterBackup.IdTag + "b1", ClusterBackup.TagOfFile(ClusterBackup.StateFile)];
         DateTimeOffset noon = new(2026, 3, 1, 12, 0, 0, TimeSpan.Zero);
-        BackupCatalog catalog = new([new("state", BackupCatalog.Host, noon, tags), new("snapshot-1", "data", noon.AddDays(-1), ["size=2500"])]);
+        BackupCatalog catalog = new([
+            new("state", BackupCatalog.Host, noon, tags),
+            new("snapshot-1", "data", noon.AddDays(-1), ["size=2500"]),
+        ]);
         RestoreSource source = new(catalog.Backups[0], state, new(1, [plan.Volumes[0].Volume], [], []), catalog);
         using StringWriter text = new();
         RestoreResult result = new();

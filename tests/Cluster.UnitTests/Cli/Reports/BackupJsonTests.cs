@@ -21,7 +21,11 @@ public sealed class BackupJsonTests : IAsyncLifetime
     private const string Noon = "2026-03-01T12:00:00.0000000Z";
 
     private static readonly long NoonTicks = new DateTime(2026, 3, 1, 12, 0, 0, DateTimeKind.Utc).Ticks;
-    private static readonly BackupSchedule Schedule = new(new("/backups", "password", "", "restic"), RetentionPolicy.Default, TimeSpan.FromHours(1));
+    private static readonly BackupSchedule Schedule = new(
+        new("/backups", "password", "", "restic"),
+        RetentionPolicy.Default,
+        TimeSpan.FromHours(1)
+    );
 
     private readonly V1.Task _task = Records.Task(9, 1, V1.TaskState.Complete);
     private FakeDaemon _daemon = null!;
@@ -60,7 +64,11 @@ public sealed class BackupJsonTests : IAsyncLifetime
     public async Task A_run_reports_its_backup_and_leaves_the_log_of_the_job_to_stderr()
     {
         AddJob(Schedule.ToJob(present: null), V1.JobRunState.Completed);
-        AddLog("Saved the cluster state", "Backup 1a2b3c4d is complete, except for what is left out", "Deleted 1 expired backups");
+        AddLog(
+            "Saved the cluster state",
+            "Backup 1a2b3c4d is complete, except for what is left out",
+            "Deleted 1 expired backups"
+        );
 
         CliResult result = await _daemon.RunAsync("backup", "run", "--format", "json");
 
@@ -83,7 +91,11 @@ public sealed class BackupJsonTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(V1.JobRunState.Completed, 0, """{"Name": "all", "Result": "passed", "Backup": "b1", "RestoreSeconds": 42, "Error": ""}""")]
+    [InlineData(
+        V1.JobRunState.Completed,
+        0,
+        """{"Name": "all", "Result": "passed", "Backup": "b1", "RestoreSeconds": 42, "Error": ""}"""
+    )]
     [InlineData(V1.JobRunState.Failed, 1, """{"Result": "failed", "RestoreSeconds": null, "Reason": "exit 1"}""")]
     public async Task A_drill_reports_its_own_run(V1.JobRunState state, int exitCode, string expected)
     {

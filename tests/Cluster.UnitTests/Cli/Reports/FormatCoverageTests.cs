@@ -67,7 +67,10 @@ public sealed class FormatCoverageTests
     [Fact]
     public void Every_command_has_a_format_or_reports_nothing()
     {
-        string[] without = [.. _commands.Where(static one => !Has(one.Command, "--format")).Select(static one => one.Path)];
+        string[] without =
+        [
+            .. _commands.Where(static one => !Has(one.Command, "--format")).Select(static one => one.Path),
+        ];
         string[] listed = [.. Acting, .. Streaming];
 
         Assert.Empty(without.Except(listed, StringComparer.Ordinal));
@@ -83,9 +86,11 @@ public sealed class FormatCoverageTests
         Assert.Empty(plans.Where(static one => !Has(one.Command, "--format")).Select(static one => one.Path));
     }
 
-    private static bool Has(Command command, string flag) => command.Options.Any(option => option.Name == flag && !option.Hidden);
+    private static bool Has(Command command, string flag) =>
+        command.Options.Any(option => option.Name == flag && !option.Hidden);
 
-    private static IEnumerable<string> Verbs(string noun, string verbs) => verbs.Split(' ').Select(verb => $"{noun} {verb}");
+    private static IEnumerable<string> Verbs(string noun, string verbs) =>
+        verbs.Split(' ').Select(verb => $"{noun} {verb}");
 
     private static IEnumerable<string> OfContainers(string verbs) => verbs.Split(' ').Concat(Verbs("container", verbs));
 

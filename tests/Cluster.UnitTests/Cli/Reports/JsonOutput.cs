@@ -43,7 +43,10 @@ internal static class JsonOutput
         }
         else
         {
-            Assert.True(JsonNode.DeepEquals(expected, actual), $"{path} is {actual?.ToJsonString()}, not {expected?.ToJsonString()}");
+            Assert.True(
+                JsonNode.DeepEquals(expected, actual),
+                $"{path} is {actual?.ToJsonString()}, not {expected?.ToJsonString()}"
+            );
         }
     }
 }

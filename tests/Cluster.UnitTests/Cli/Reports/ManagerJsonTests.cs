@@ -30,7 +30,10 @@ public sealed class ManagerJsonTests : LoginScene
             """{"Name": "shop_key", "Fields": [{"Path": "Data", "Before": "*** (revision 1)", "After": "*** (revision 2)"}]}""",
             plan["Changes"]!.AsArray().Single(static change => (string?)change!["Kind"] == "secret")
         );
-        AssertHas("""{"services": {"web": {"deploy": {"replicas": 2}}}, "secrets": {"key": {"external": true}}}""", exported);
+        AssertHas(
+            """{"services": {"web": {"deploy": {"replicas": 2}}}, "secrets": {"key": {"external": true}}}""",
+            exported
+        );
         Assert.DoesNotContain("s3cret", $"{plan}{exported}", StringComparison.Ordinal);
         AssertHas(
             """{"Name": "try", "Source": "shop", "DryRun": true, "Services": ["try_web"], "Volumes": [], "ExpiresAt": ""}""",
@@ -62,7 +65,10 @@ public sealed class ManagerJsonTests : LoginScene
         await AddPeopleAsync();
 
         AssertHas($$"""{"Providers": ["corp"], "CAFingerprint": "{{Login[^1]}}"}""", await JsonAsync("auth info"));
-        AssertHas($$"""{"Recipient": "{{await AdminAsync("secret recipient")}}", "Current": true}""", await JsonAsync("secret recipient"));
+        AssertHas(
+            $$"""{"Recipient": "{{await AdminAsync("secret recipient")}}", "Current": true}""",
+            await JsonAsync("secret recipient")
+        );
         Assert.Equal(await AdminAsync("node ca"), (string?)(await JsonAsync("node ca"))["Certificate"]);
     }
 

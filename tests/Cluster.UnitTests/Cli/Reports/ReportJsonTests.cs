@@ -64,7 +64,9 @@ public sealed class ReportJsonTests : IAsyncLifetime
     [Fact]
     public async Task Logs_have_details_on_request()
     {
-        _daemon.Logs.Batches.Add(new LogBatch { Lines = { new LogLine(FakeLogs.Line(_running.Id, "x")) { Details = "a=1%2C2,b=" } } });
+        _daemon.Logs.Batches.Add(
+            new LogBatch { Lines = { new LogLine(FakeLogs.Line(_running.Id, "x")) { Details = "a=1%2C2,b=" } } }
+        );
 
         AssertHas("""{"Details": {"a": "1,2", "b": ""}}""", await _daemon.JsonAsync("service logs --details web"));
     }
@@ -72,13 +74,26 @@ public sealed class ReportJsonTests : IAsyncLifetime
     [Fact]
     public async Task A_standalone_container_has_logs_and_ports()
     {
-        await _daemon.OkAsync("run", "--name", "once", "--entrypoint", "print hello", "-d", "-p", "127.0.0.1:8080:80", "lab/web:1");
+        await _daemon.OkAsync(
+            "run",
+            "--name",
+            "once",
+            "--entrypoint",
+            "print hello",
+            "-d",
+            "-p",
+            "127.0.0.1:8080:80",
+            "lab/web:1"
+        );
 
         AssertHas(
             """{"TargetPort": 80, "Protocol": "tcp", "Address": "127.0.0.1", "PublishedPort": 8080}""",
             await _daemon.JsonAsync("port once")
         );
-        AssertHas("""{"Container": "once", "Service": "", "Slot": null, "Message": "hello"}""", await _daemon.JsonAsync("logs once"));
+        AssertHas(
+            """{"Container": "once", "Service": "", "Slot": null, "Message": "hello"}""",
+            await _daemon.JsonAsync("logs once")
+        );
     }
 
     [Fact]
@@ -86,7 +101,10 @@ public sealed class ReportJsonTests : IAsyncLifetime
     {
         _daemon.Control.Tasks.Add(Records.Task(2, 2, TaskState.Pending, error: "no suitable node"));
         PlacementObstacle obstacle = new() { Filter = "memory", Remedy = "reserve less" };
-        _daemon.Control.Fits.AddRange([new NodeFit { Name = "m1", Active = 1 }, new NodeFit { Name = "w1", Obstacles = { obstacle } }]);
+        _daemon.Control.Fits.AddRange([
+            new NodeFit { Name = "m1", Active = 1 },
+            new NodeFit { Name = "w1", Obstacles = { obstacle } },
+        ]);
         _daemon.Control.Claims.Add(Records.Claim("web", "data"));
 
         CliResult result = await _daemon.RunAsync("explain", "web", "--format", "json");
@@ -139,7 +157,10 @@ public sealed class ReportJsonTests : IAsyncLifetime
             {
                 NodeId = Records.M1,
                 Machine = new MachineUsage { MemoryBytes = 1_500_000_000 },
-                Tasks = { new TaskUsage { TaskId = _running.Id, MemoryBytes = 32_000_001 } },
+                Tasks =
+                {
+                    new TaskUsage { TaskId = _running.Id, MemoryBytes = 32_000_001 },
+                },
             }
         );
 
@@ -164,7 +185,8 @@ public sealed class ReportJsonTests : IAsyncLifetime
     [InlineData("top web.1")]
     public async Task Processes_have_numbers_and_whole_commands(string line)
     {
-        _daemon.Exec.Output = "UID  PID PPID C STIME     TIME CMD\n101 4711   47 3 12:00 1.00:01:05 nginx: worker  process\n";
+        _daemon.Exec.Output =
+            "UID  PID PPID C STIME     TIME CMD\n101 4711   47 3 12:00 1.00:01:05 nginx: worker  process\n";
 
         AssertHas(
             """{"UID": 101, "PID": 4711, "PPID": 47, "CPUPercent": 3, "CPUSeconds": 86465, "Command": "nginx: worker  process"}""",
@@ -184,13 +206,23 @@ public sealed class ReportJsonTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("node join-token worker", """{"Role": "worker", "Token": "WORKER-TOKEN", "Address": "192.0.2.1:2377"}""")]
+    [InlineData(
+        "node join-token worker",
+        """{"Role": "worker", "Token": "WORKER-TOKEN", "Address": "192.0.2.1:2377"}"""
+    )]
     [InlineData("node unlock-key --rotate", """{"UnlockKey": "SWMKEY-1-KEY2"}""")]
-    public async Task A_key_comes_without_advice(string line, string expected) => AssertHas(expected, await _daemon.JsonAsync(line));
+    public async Task A_key_comes_without_advice(string line, string expected) =>
+        AssertHas(expected, await _daemon.JsonAsync(line));
 
     [Theory]
-    [InlineData("node reboot --dry-run", """{"DryRun": true, "Nodes": [], "Error": "name the nodes to reboot, or give --all, but not both"}""")]
-    [InlineData("upgrade --timeout 0", """{"DryRun": false, "Nodes": [], "Backup": "", "Error": "--timeout must be greater than zero"}""")]
+    [InlineData(
+        "node reboot --dry-run",
+        """{"DryRun": true, "Nodes": [], "Error": "name the nodes to reboot, or give --all, but not both"}"""
+    )]
+    [InlineData(
+        "upgrade --timeout 0",
+        """{"DryRun": false, "Nodes": [], "Backup": "", "Error": "--timeout must be greater than zero"}"""
+    )]
     [InlineData("firewall allow --dry-run --manager-port 0", """{"DryRun": true, "Firewalls": []}""")]
     public async Task A_command_that_cannot_plan_still_prints_its_result(string line, string expected) =>
         AssertHas(expected, await _daemon.JsonAsync(line, exitCode: 1));

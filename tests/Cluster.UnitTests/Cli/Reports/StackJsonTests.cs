@@ -82,7 +82,11 @@ public sealed class StackJsonTests : IAsyncLifetime
     [InlineData(ReleaseState.Succeeded, "succeeded", 0)]
     [InlineData(ReleaseState.Failed, "failed", 1)]
     [InlineData(ReleaseState.Superseded, "superseded", 1)]
-    public async Task A_deployment_reports_the_verdict_with_the_exit_code_of_the_text(ReleaseState state, string outcome, int exitCode)
+    public async Task A_deployment_reports_the_verdict_with_the_exit_code_of_the_text(
+        ReleaseState state,
+        string outcome,
+        int exitCode
+    )
     {
         StackRelease begun = new() { State = ReleaseState.Deploying, Origin = (ReleaseOrigin)1 };
         _daemon.Control.BegunRelease = begun;
@@ -99,7 +103,10 @@ public sealed class StackJsonTests : IAsyncLifetime
         CliResult result = await _daemon.RunAsync([.. Deploy.Split(' '), "--format", "json"]);
 
         JsonObject json = Assert.Single(result.Objects(exitCode));
-        AssertHas($$"""{"Name": "app", "Revision": 2, "Outcome": "{{outcome}}", "Changes": [{"Name": "app_web"}]}""", json);
+        AssertHas(
+            $$"""{"Name": "app", "Revision": 2, "Outcome": "{{outcome}}", "Changes": [{"Name": "app_web"}]}""",
+            json
+        );
         Assert.Equal(exitCode == 1, ((string)json["Error"]!).Contains("as planned", StringComparison.Ordinal));
         Assert.StartsWith("updated service app_web\n", result.Error, StringComparison.Ordinal);
         Assert.Equal(exitCode, (await _daemon.RunAsync(Deploy.Split(' '))).ExitCode);
@@ -110,7 +117,10 @@ public sealed class StackJsonTests : IAsyncLifetime
     {
         _daemon.Control.FailNext(Grpc.Core.StatusCode.InvalidArgument);
 
-        AssertHas("""{"Name": "app", "Outcome": "", "Changes": null, "Error": "as planned"}""", await _daemon.JsonAsync(Deploy, exitCode: 1));
+        AssertHas(
+            """{"Name": "app", "Outcome": "", "Changes": null, "Error": "as planned"}""",
+            await _daemon.JsonAsync(Deploy, exitCode: 1)
+        );
     }
 
     [Theory]
@@ -119,13 +129,20 @@ public sealed class StackJsonTests : IAsyncLifetime
     [InlineData("{{.Outcome", "--format")]
     public async Task A_bad_format_deploys_nothing(string format, string error)
     {
-        Assert.Contains(error, await _daemon.FailAsync([.. Deploy.Split(' '), "--format", format]), StringComparison.Ordinal);
+        Assert.Contains(
+            error,
+            await _daemon.FailAsync([.. Deploy.Split(' '), "--format", format]),
+            StringComparison.Ordinal
+        );
         Assert.Empty(_daemon.Control.Changes);
     }
 
     [Fact]
     public async Task A_template_prints_only_itself() =>
-        Assert.Equal("app 2\n", await _daemon.OkAsync([.. Deploy.Split(' '), "-d", "--format", "{{.Name}} {{.Revision}}"]));
+        Assert.Equal(
+            "app 2\n",
+            await _daemon.OkAsync([.. Deploy.Split(' '), "-d", "--format", "{{.Name}} {{.Revision}}"])
+        );
 
     [Fact]
     public async Task A_rollback_reports_its_changes_and_its_end()

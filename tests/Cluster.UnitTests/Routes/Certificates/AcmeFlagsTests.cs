@@ -35,7 +35,10 @@ public sealed class AcmeFlagsTests : IAsyncLifetime
     [InlineData("--acme-ca")]
     public async Task The_value_off_of_the_root_CA_is_not_read_as_a_file(string flag)
     {
-        Assert.Matches("--acme-ca-cert: - must contain PEM certificates", await RunAsync($"route config {flag} -", "off"));
+        Assert.Matches(
+            "--acme-ca-cert: - must contain PEM certificates",
+            await RunAsync($"route config {flag} -", "off")
+        );
         Assert.Matches("^ACME server: +off", await RunAsync($"route config {flag} off"));
     }
 

@@ -100,7 +100,10 @@ public sealed class DrillPlanTests
         SavedVolume data = Saved("data", "w1", "shop_db");
         DrillSettings withCommand = DrillSettings.Default with { Service = "shop_db", Command = ["psql"] };
 
-        Assert.Equal(["service shop_db: no command checks the content of its data"], Plan(DrillSettings.Default, data).Gaps);
+        Assert.Equal(
+            ["service shop_db: no command checks the content of its data"],
+            Plan(DrillSettings.Default, data).Gaps
+        );
         Assert.Empty(Plan(withCommand, data).Gaps);
     }
 

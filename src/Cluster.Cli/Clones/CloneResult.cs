@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Cluster.Api.V1;
 using Cluster.Cli.Stacks;
 using Cluster.Client.Clones;
@@ -6,6 +7,7 @@ using Cluster.Model.Time;
 namespace Cluster.Cli.Clones;
 
 /// <summary>The result of <c>stack clone</c>.</summary>
+[SuppressMessage("Maintainability", "CA1507", Justification = "Scripts read these keys: they must survive a rename.")]
 internal sealed class CloneResult : StackResult
 {
     private IReadOnlyList<ClonedVolume> _volumes = [];

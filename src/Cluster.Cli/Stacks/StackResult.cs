@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Cluster.Cli.Revisions;
 using Cluster.Model.Objects;
 using V1 = Cluster.Api.V1;
@@ -5,6 +6,7 @@ using V1 = Cluster.Api.V1;
 namespace Cluster.Cli.Stacks;
 
 /// <summary>What a command has done to a stack so far, or would do.</summary>
+[SuppressMessage("Maintainability", "CA1507", Justification = "Scripts read these keys: they must survive a rename.")]
 internal abstract class StackResult
 {
     public string Name { get; set; } = "";
@@ -33,6 +35,7 @@ internal abstract class StackResult
 }
 
 /// <summary>The result of a command that changes the members of an existing stack.</summary>
+[SuppressMessage("Maintainability", "CA1507", Justification = "Scripts read these keys: they must survive a rename.")]
 internal abstract class StackChangeResult : StackResult
 {
     /// <summary>Null if the managers have not told them.</summary>
@@ -62,6 +65,7 @@ internal abstract class StackChangeResult : StackResult
 }
 
 /// <summary>The result of <c>stack deploy</c>.</summary>
+[SuppressMessage("Maintainability", "CA1507", Justification = "Scripts read these keys: they must survive a rename.")]
 internal sealed class DeployResult : StackChangeResult
 {
     /// <summary>Empty without <c>--git</c>.</summary>
@@ -84,6 +88,7 @@ internal sealed class DeployResult : StackChangeResult
 }
 
 /// <summary>The result of <c>stack rollback</c>.</summary>
+[SuppressMessage("Maintainability", "CA1507", Justification = "Scripts read these keys: they must survive a rename.")]
 internal sealed class RollbackResult : StackChangeResult
 {
     /// <summary>Null if it is not known, and after an abort.</summary>

@@ -34,9 +34,15 @@ internal sealed class RollbackSpec(StoreView view, StackRecord stack, Revision f
                 .Where(file => !IsExternal(file.Kind, file.Name))
                 .Select(static file => file.ToSpec())
                 .ToValueList(),
-            Services = former.Services.Select(ServiceBinding.Unbind).ToValueList(),
+            Services = former.Services.Select(Restore).ToValueList(),
         };
     }
+
+    private ServiceSpec Restore(ServiceSpec service) =>
+        Production.StatedDefaults.KeepStopFirst(
+            ServiceBinding.Unbind(service),
+            view.FindServiceByName(service.Name)?.Spec
+        );
 
     /// <summary>Returns the stack's secrets and configs that the revision declared or used.</summary>
     private IEnumerable<(SecretKind Kind, string Name)> NeededFiles()

@@ -194,7 +194,10 @@ internal sealed class StackDeployer(WorkingTransaction transaction, StackSpec sp
         bool runsAgain = !SkipsMigrations && Migrations.IsOne(spec, service) && Migrations.FindFailure(transaction, present) is not null;
         Result<ServiceRecord> updated = ServiceCommands.Update(
             transaction, present.Id, present.Meta.Version, service with { ForceUpdate = present.Spec.ForceUpdate + (runsAgain ? 1 : 0) });
-        return !updated.IsOk || updated.Value == present ? updated.Error : Note(StackAction.Updated, StackMember.Service, service.Name);
+        if (!updated.IsOk || updated.Value == present) return updated.Error;
+        bool isSame = updated.Value.Update == present.Update
+            && Production.StatedDefaults.AreOnlyDifference(transaction, present.Spec, updated.Value.Spec);
+        return isSame ? null : Note(StackAction.Updated, StackMember.Service, service.Name);
     }
 
     /// <summary>Returns the stack's networks that are to be removed once they are unused.</summary>

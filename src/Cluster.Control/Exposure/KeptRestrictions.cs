@@ -65,7 +65,25 @@ internal static class KeptRestrictions
     {
         RouteSpec[] successors = [.. failed.Where(route.Replaces)];
         bool reopens = successors.All(HasGuards) && Widens(Reach.Of(route), [.. successors.Select(Reach.Of)]);
-        return reopens ? successors.Select(other => WithGuardsOf(route, other)) : [route];
+        if (reopens)
+        {
+            return successors.Select(other => WithCredentialsOf(WithGuardsOf(route, other), other));
+        }
+
+        RouteSpec? successor = Array.Find(successors, other => other.Address == route.Address);
+        return [successor is null ? route : WithCredentialsOf(route, successor)];
+    }
+
+    /// <summary>A user or a password that the update has revoked stays so, and passwords stay off plain HTTP.</summary>
+    private static RouteSpec WithCredentialsOf(RouteSpec route, RouteSpec failed)
+    {
+        if (!failed.Users.IsEmpty && route.Users.Except(failed.Users, StringComparer.Ordinal).Any())
+        {
+            route = route with { Users = failed.Users };
+        }
+
+        bool wouldServePlain = route.Tls == RouteTls.Optional && failed.Tls == RouteTls.Required;
+        return wouldServePlain ? route with { Tls = RouteTls.Required, IsOptionalTlsStated = false } : route;
     }
 
     /// <summary>A guard that the update has removed comes back too. If the guards fit no other way, the update's route stays.</summary>

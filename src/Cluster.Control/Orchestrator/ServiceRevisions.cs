@@ -66,7 +66,7 @@ internal static class ServiceRevisions
         WorkingTransaction transaction, ServiceRecord service, ServiceSpec spec, ServiceSpec? previous, string reason) =>
         service with
     {
-        Spec = ScalingPolicy.WithNearest(spec, service.Spec.Replicas),
+        Spec = ScalingPolicy.WithNearest(Production.StatedDefaults.KeepStopFirst(spec, service.Spec), service.Spec.Replicas),
         SpecVersion = transaction.NextVersion,
         Revision = StampOf(transaction, service, spec),
         Template = TemplateOf(transaction, service, spec),

@@ -1,4 +1,5 @@
 using Cluster.Control.Clones;
+using Cluster.Control.Import;
 
 namespace Cluster.Control.Production;
 
@@ -57,7 +58,11 @@ public static class DataDeclarations
     /// <summary>A service from before the switch can still be scaled, updated and deployed again.</summary>
     private static bool IsInUse(StoreView view, ServiceSpec service, Mount mount) =>
         view.FindServiceByName(service.Name) is { } present
-        && FindUndeclared(present.Spec).Any(known => known.Target == mount.Target);
+        && FindUndeclared(present.Spec).Any(known => IsSame(known, mount));
+
+    /// <summary>The file of an imported stack still names the source that the import has replaced.</summary>
+    private static bool IsSame(Mount known, Mount mount) =>
+        known.Target == mount.Target && (known.Source == mount.Source || ImportedMounts.IsImported(known));
 
     private static bool IsUndeclared(Mount mount) =>
         mount.AsBind() switch

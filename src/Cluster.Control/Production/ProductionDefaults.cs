@@ -82,26 +82,6 @@ public static class ProductionDefaults
         static RouteSpec InEffect(RouteSpec route) => Redirects(route) ? route with { Tls = RouteTls.Required } : route;
     }
 
-    /// <summary>
-    /// Returns the spec as it is stored. That a released default was stated matters only with these defaults. Without
-    /// them it is dropped, so that a file which an earlier version has deployed is still up to date.
-    /// </summary>
-    internal static ServiceSpec Storable(StoreView view, ServiceSpec service)
-    {
-        if (AreOn(view))
-        {
-            return service;
-        }
-
-        ServiceSpec plain = service with
-        {
-            Update = service.Update with { IsStopFirstStated = false, IsPauseStated = false },
-            Rollback = service.Rollback with { IsStopFirstStated = false, IsPauseStated = false },
-            Routes = [.. service.Routes.Select(static route => route with { IsOptionalTlsStated = false })],
-        };
-        return plain == service ? service : plain;
-    }
-
     /// <summary>Whether an old and a new task can run side by side without sharing anything that only one may have.</summary>
     private static bool MayStartFirst(ServiceSpec service)
     {

@@ -38,7 +38,8 @@ public static class SettingEffects
             where mount.IsNamedVolume() && CopyPolicy.Of(mount.VolumeLabels) is { IsOk: true, Value.Copies: 0 }
             select mount.Source;
         yield return $"The default number of copies of a volume will be {copies}.";
-        yield return Name($"These volumes will have {copies} {(copies == 1 ? "copy" : "copies")}", volumes);
+        string restart = CopiesOf(before) == 1 ? ", for which their tasks are down for one restart, all at once" : "";
+        yield return Name($"These volumes will have {copies} {(copies == 1 ? "copy" : "copies")}{restart}", volumes);
         int nodes = after.Nodes.Count(static node => !node.Status.HasLeft);
         if (nodes < copies)
         {
@@ -129,7 +130,7 @@ public static class SettingEffects
         }
 
         string others = sorted.Length > MaxNamed ? $" and {sorted.Length - MaxNamed} others" : "";
-        string advice = optOut is null ? "" : $" To keep one as it is, deploy it with '{optOut}' afterwards.";
+        string advice = optOut is null ? "" : $" To keep one as it is, first deploy it with '{optOut}'.";
         return $"{sentence}: {string.Join(", ", sorted.Take(MaxNamed))}{others}.{advice}";
     }
 }

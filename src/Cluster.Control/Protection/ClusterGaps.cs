@@ -1,3 +1,4 @@
+using Cluster.Control.Scheduler;
 using Cluster.Model.Alerts;
 using Cluster.Model.Audit;
 using Cluster.Model.Encryption;
@@ -48,9 +49,10 @@ internal static class ClusterGaps
         [
             .. view
                 .Nodes.Where(static node => node is { Manager: null, Status.State: NodeState.Ready })
-                .Select(static node => node.Name)
-                .Order(StringComparer.Ordinal)
-                .Take(missing),
+                .OrderBy(static node => node.Name, StringComparer.Ordinal)
+                .Take(missing)
+                .Where(node => !IsNeededAsWorker(view, node))
+                .Select(static node => node.Name),
         ];
         if (workers.Length == missing)
         {
@@ -59,6 +61,15 @@ internal static class ClusterGaps
 
         IEnumerable<string> hosts = Enumerable.Range(1, missing).Select(static number => $"ssh://HOST{number}");
         return $"cluster node add --role manager {string.Join(' ', hosts)}";
+    }
+
+    /// <summary>A service with the constraint <c>node.role==worker</c> could no longer run on the node.</summary>
+    private static bool IsNeededAsWorker(StoreView view, NodeRecord node)
+    {
+        NodeRecord promoted = node with { Certificate = node.Certificate with { Role = NodeRole.Manager } };
+        return view
+            .Services.Select(static service => PlacementConstraints.Of(service.Spec.Placement))
+            .Any(constraints => constraints.Matches(node) && !constraints.Matches(promoted));
     }
 
     /// <summary>A receiver for some stacks hears nothing of nodes, managers and backups.</summary>

@@ -1,4 +1,5 @@
 using Cluster.Control.Production;
+using Cluster.Control.Scheduler;
 using Cluster.Model.Audit;
 
 namespace Cluster.Control.Protection;
@@ -8,7 +9,7 @@ internal static class DataGaps
 {
     public static IEnumerable<Gap> Find(StoreView view, DataInventory data, IEnumerable<ServiceRecord> services) =>
         [
-            .. data.Places.Select(place => FindSingleCopy(view, place)).OfType<Gap>(),
+            .. data.Places.Select(place => FindUnreplicated(view, place)).OfType<Gap>(),
             .. FindEphemeral(view, data).Distinct(),
             .. FindUndeclared(view, services),
         ];
@@ -19,7 +20,7 @@ internal static class DataGaps
             Subject = $"{target} of service {service.Spec.Name}",
         };
 
-    private static Gap? FindSingleCopy(StoreView view, DataPlace place)
+    private static Gap? FindUnreplicated(StoreView view, DataPlace place)
     {
         if (place is not { Kind: PlaceKind.Volume, IsReadOnly: false })
         {
@@ -34,7 +35,13 @@ internal static class DataGaps
         }
 
         VolumeRecord? volume = view.FindVolume(place.NodeId, place.Name);
-        if (HasReplica(volume) || AskedCopiesOf(view, place, volume) == 1)
+        NodeRecord[] replicas = [.. ReplicasOf(view, volume)];
+        if (replicas.Length > 0)
+        {
+            return users.Select(user => FindNoFailover(view, place, user, replicas)).OfType<Gap>().FirstOrDefault();
+        }
+
+        if (AskedCopiesOf(view, place, volume) == 1)
         {
             return null;
         }
@@ -46,8 +53,28 @@ internal static class DataGaps
     }
 
     /// <summary>A replica that falls behind is a problem.</summary>
-    private static bool HasReplica(VolumeRecord? volume) =>
-        volume is { HasCopies: true } && volume.Holders.Any(static one => one is { IsLeaving: false, Copy: not null });
+    private static IEnumerable<NodeRecord> ReplicasOf(StoreView view, VolumeRecord? volume) =>
+        from holder in volume is { HasCopies: true } ? volume.Holders : []
+        where holder is { IsLeaving: false, Copy: not null }
+        let node = view.GetNode(holder.NodeId)
+        where node is not null
+        select node;
+
+    /// <summary>A replica goes to an unsuitable node if there is no other. It then keeps the data, but cannot take over.</summary>
+    private static Gap? FindNoFailover(StoreView view, DataPlace place, ServiceRecord service, NodeRecord[] replicas)
+    {
+        PlacementConstraints constraints = PlacementConstraints.Of(service.Spec.Placement);
+        if (replicas.Any(constraints.Matches) || constraints.Unmet(replicas[0]).FirstOrDefault() is not { } unmet)
+        {
+            return null;
+        }
+
+        string fix = Gap.UpdateCommand(service, "--constraint-rm", unmet.Text);
+        return Gap.OfService(GapKind.NoFailover, view, service, fix) with
+        {
+            Subject = $"volume {place.Name} on {place.Node}",
+        };
+    }
 
     /// <summary>Returns what a user has set for this volume or one of its mounts, or 0.</summary>
     private static int AskedCopiesOf(StoreView view, DataPlace place, VolumeRecord? volume)

@@ -59,6 +59,12 @@ public sealed record GapKind(string Name, string Risk, string ComposeKey = "")
         "if its node fails, its service stops, and the writes since the last backup may be lost"
     );
 
+    public static readonly GapKind NoFailover = new(
+        "no-failover",
+        "no node with a replica meets its service's constraints, so the service stops if its node fails",
+        "deploy.placement.constraints"
+    );
+
     public static readonly GapKind EphemeralData = new(
         "ephemeral-data",
         "the next task starts without these files. USE is exclusive, shared, or scratch if they can be lost",

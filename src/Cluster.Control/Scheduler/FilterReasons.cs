@@ -93,11 +93,14 @@ internal static class FilterReasons
         "restore or adopt the data, or release it: the service that had it there names the commands");
 
     /// <param name="node">The name of the node that has the data.</param>
-    public static FilterReason OfData(string volume, string node, string service, bool isMissing) => new(
+    /// <param name="hasReplica">Whether it can fail over. Releasing the volume would then discard the replica's data.</param>
+    public static FilterReason OfData(string volume, string node, string service, bool isMissing, bool hasReplica) => new(
         $"data of {MountData.Describe(volume)}", isMissing ? $"the data is expected on {node}" : $"the data is on {node}",
         $"let the service run on {node}, which must be up, active and suitable; "
-            + $"or cluster service update --release-volumes {service}, to start with "
-            + $"the {(HostPaths.IsPath(volume) ? "directory" : "volume")} of that name that another node has, or an empty one");
+            + (hasReplica
+                ? $"or let the volume fail over to its replica, which cluster volume inspect {volume} shows"
+                : $"or cluster service update --release-volumes {service}, to start with "
+                    + $"the {(HostPaths.IsPath(volume) ? "directory" : "volume")} of that name that another node has, or an empty one"));
 
     public static FilterReason OfNeighbour(ConstraintExpression expression, string service) => new(
         $"constraint {expression.Text}",

@@ -216,7 +216,12 @@ internal sealed class NodeFilters
         if (EncryptionChecks.FindObstacle(view, node) is { } unable) yield return FilterReasons.OfTrafficEncryption(unable);
         else if (!HasKeys(view, node)) yield return FilterReasons.Encryption;
         if (Volumes.FindMissing(node) is { } volume) yield return FilterReasons.OfVolume(volume, node);
-        if (Data.FindElsewhere(node.Id) is { } data) yield return FilterReasons.OfData(data.Volume, data.Node, ServiceName, Data.Problem.Length > 0);
+        if (Data.FindElsewhere(node.Id) is { } data)
+        {
+            bool hasReplica = view.Volumes.Any(one => one.Name == data.Volume && one.NodeName == data.Node && one.IsLeased);
+            yield return FilterReasons.OfData(data.Volume, data.Node, ServiceName, Data.Problem.Length > 0, hasReplica);
+        }
+
         foreach (string name in Volumes.All.Where(name => VolumeProblems.Block(view, node, name))) yield return FilterReasons.OfUnusableData(name);
         if (Csi.FindObstacle(view, node) is { } obstacle) yield return obstacle;
         if (FindNeighbour(load) is { } neighbour) yield return FilterReasons.OfNeighbour(neighbour, ServiceName);

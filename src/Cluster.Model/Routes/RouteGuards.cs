@@ -9,6 +9,7 @@ public static class RouteGuards
     private const string Allow = "allow";
     private const string Deny = "deny";
     private const string Auth = "auth";
+    private const string Condition = "if";
 
     /// <summary>Whether both routes are for the same requests, on whichever address of the nodes.</summary>
     public static bool Replaces(this RouteSpec route, RouteSpec other) => KeyOf(route) == KeyOf(other);
@@ -22,6 +23,7 @@ public static class RouteGuards
             route.Allow.IsEmpty ? null : Allow,
             route.Deny.IsEmpty ? null : Deny,
             route.Users.IsEmpty ? null : Auth,
+            route.Condition.Length == 0 ? null : Condition,
             .. route.Middlewares.Select(NameOf),
         ];
         return names.OfType<string>().Distinct(StringComparer.Ordinal);
@@ -35,6 +37,7 @@ public static class RouteGuards
             Allow = [],
             Deny = [],
             Users = [],
+            Condition = "",
             Middlewares = [.. route.Middlewares.Where(static step => NameOf(step) is null)],
         };
 
@@ -49,6 +52,7 @@ public static class RouteGuards
             Allow = omitted.Contains(Allow) ? earlier.Allow : route.Allow,
             Deny = omitted.Contains(Deny) ? earlier.Deny : route.Deny,
             Users = omitted.Contains(Auth) ? earlier.Users : route.Users,
+            Condition = omitted.Contains(Condition) ? earlier.Condition : route.Condition,
             Middlewares = [.. route.Middlewares, .. steps],
         };
         bool excludesCache = omitted.Contains(Auth) || steps.Length > 0;

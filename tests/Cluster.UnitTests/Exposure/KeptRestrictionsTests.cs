@@ -11,6 +11,7 @@ namespace Cluster.UnitTests.Exposure;
 public sealed class KeptRestrictionsTests
 {
     private const string Login = "auth=ann:{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g=";
+    private const string OtherLogin = "auth=bob:{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g=";
     private const string RollsBack = "deploy: {update_config: {failure_action: rollback}}";
 
     [Fact]
@@ -37,6 +38,11 @@ public sealed class KeptRestrictionsTests
     [InlineData("a.test,allow=10.0.0.0/8", "a.test,allow=10.0.0.2", "a.test,allow=10.0.0.2")]
     [InlineData("a.test,allow=10.0.0.2", "a.test," + Login, "a.test," + Login + ",allow=10.0.0.2")]
     [InlineData("a.test,allow=10.0.0.2", "a.test,allow=10.0.0.0/8", "a.test,allow=10.0.0.2")]
+    [InlineData("a.test," + Login + "," + OtherLogin, "a.test," + Login, "a.test," + Login)]
+    [InlineData("a.test," + OtherLogin, "a.test," + Login, "a.test," + Login)]
+    [InlineData("a.test," + Login, "a.test," + Login + "," + OtherLogin, "a.test," + Login)]
+    [InlineData("a.test,tls=optional", "a.test,tls=required", "a.test,tls=required")]
+    [InlineData("a.test", "a.test,if=ClientIP(`10.0.0.1`)", "a.test,if=ClientIP(`10.0.0.1`)")]
     [InlineData("a.test,cache", "a.test," + Login, "a.test," + Login)]
     [InlineData("a.test", "a.test a.test/admin," + Login, "a.test a.test/admin," + Login)]
     [InlineData("a.test", "a.test b.test," + Login, "a.test")]

@@ -126,7 +126,7 @@ public sealed class ProductionDefaultsTests : UpdateTests
     }
 
     [Fact]
-    public void Without_production_a_stated_default_changes_no_spec()
+    public void A_default_stated_before_the_switch_is_no_change_but_counts_afterwards()
     {
         Deploy("services: {web: {image: web, x-cluster-routes: [a.example.org]}}");
 
@@ -135,7 +135,40 @@ public sealed class ProductionDefaultsTests : UpdateTests
                 + "deploy: {update_config: {order: stop-first, failure_action: pause}}}}"
         );
 
+        Switch(isOn: true);
+
         Assert.Empty(again.Changes);
+        ServiceRecord web = Scene.State.FindServiceByName("app_web")!;
+        UpdatePolicy policy = ProductionDefaults.UpdatePolicyOf(Scene.State, web.Spec);
+        Assert.Equal((UpdateOrder.StopFirst, UpdateFailureAction.Pause), (policy.Order, policy.FailureAction));
+        Assert.Equal(1, web.Revision.Number);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_rollback_to_a_revision_without_the_record_stays_stop_first(bool isOfStack)
+    {
+        Scene.AddNode();
+        Deploy("services: {web: {image: 'web:1'}}");
+        Switch(isOn: true);
+        Deploy("services: {web: {image: 'web:2', deploy: {update_config: {order: stop-first}}}}");
+        Web = Scene.State.FindServiceByName("app_web")!.Id;
+
+        if (isOfStack)
+        {
+            Scene.Do(t => StackCommands.Rollback(t, t.FindStackByName("app")!.Id, revision: 1, Scene.Ids));
+        }
+        else
+        {
+            Scene.Rollback(Web);
+        }
+
+        Scene.Settle();
+        Scene.Report(Assert.Single(New(), static task => task.IsCurrent()), TaskState.Ready);
+        Scene.Settle();
+
+        Assert.Equal(("web:1", 0), (Service.Spec.Container.Image, Running()));
     }
 
     [Theory]
@@ -173,6 +206,18 @@ public sealed class ProductionDefaultsTests : UpdateTests
     }
 
     [Fact]
+    public void Another_volume_at_the_path_of_an_old_undeclared_one_is_refused()
+    {
+        Deploy("services: {db: {image: db, volumes: ['rows:/data']}}" + Volumes);
+        Switch(isOn: true);
+        DeployOrder order = OrderOf("services: {db: {image: db, volumes: ['other:/data']}}\nvolumes: {other: {}}");
+
+        ClusterError error = Scene.Refuses(t => order.Apply(t, Scene.Ids));
+
+        Assert.Contains("/data of service app_db", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_preview_names_what_changes_and_nothing_else()
     {
         Deploy(
@@ -192,7 +237,7 @@ public sealed class ProductionDefaultsTests : UpdateTests
 
         string[] expected =
         [
-            "will have 2 copies: app_rows.",
+            "will have 2 copies, for which their tasks are down for one restart, all at once: app_rows.",
             "too few nodes for 2 copies",
             "redirect HTTP to HTTPS: shop.example.org.",
             "roll back a failed update: app_db, app_web.",

@@ -52,6 +52,21 @@ public sealed class ClusterGapTests
     }
 
     [Fact]
+    public void A_worker_that_a_service_needs_as_such_is_not_promoted()
+    {
+        _scene.Control.SetNode(_scene.Nodes[2], static node =>
+            node with
+            {
+                Manager = null,
+                Certificate = node.Certificate with { Role = Cluster.Model.States.NodeRole.Worker },
+            }
+        );
+        _scene.Run("db", static spec => spec with { Placement = new() { Constraints = ["node.role==worker"] } });
+
+        _scene.AssertGaps("few-managers: cluster: cluster node add --role manager ssh://HOST1");
+    }
+
+    [Fact]
     public void Neither_a_heartbeat_nor_a_receiver_of_one_stack_hears_of_the_cluster()
     {
         _scene.Control.Change(static transaction => transaction.Delete(transaction.Receivers.Single()));

@@ -33,6 +33,25 @@ public sealed class DataGapTests
     }
 
     [Fact]
+    public void A_replica_on_a_node_that_cannot_run_the_service_is_a_gap()
+    {
+        RunWithVolume(Data);
+        AskForCopies(2);
+        VolumeRecord volume = Assert.Single(_scene.Control.State.Volumes);
+        VolumeHolder replica = Assert.Single(volume.Holders) with { Copy = new(new(1, 1), _scene.Control.Now) };
+        _scene.Control.Change(transaction => transaction.Put(volume.With(replica)));
+
+        _scene.Control.Update(_scene.Control.State.FindServiceByName("db")!.Id, static spec =>
+            spec with
+            {
+                Placement = new() { Constraints = ["node.hostname==m1"] },
+            }
+        );
+
+        Assert.Equal("no-failover", Assert.Single(_scene.Find()).Kind.Name);
+    }
+
+    [Fact]
     public void One_copy_that_a_user_asks_for_is_no_gap()
     {
         _scene.Set(static spec => spec with { VolumeCopies = new(2, default) });

@@ -33,6 +33,7 @@ public sealed class RouteCommandLineTests
     [InlineData("a.org," + Login + ",allow=10.0.0.1", "a.org,maintenance", "a.org," + Login + ",allow=10.0.0.1,maintenance")]
     [InlineData("a.org," + Login + ",maintenance,timeout=5s", "a.org", "a.org," + Login)]
     [InlineData("a.org,tls=required,allow=10.0.0.1,deny=10.0.0.2", "a.org,allow=10.0.0.3", "a.org,tls=required,allow=10.0.0.3,deny=10.0.0.2")]
+    [InlineData("a.org,if=ClientIP(`10.0.0.1`)", "a.org,port=81", "a.org,port=81,if=ClientIP(`10.0.0.1`)")]
     [InlineData("a.org,forward-auth=http://sso", "a.org,compress", "a.org,compress,forward-auth=http://sso")]
     [InlineData("a.org,step1.allow=10.0.0.1", "a.org,port=81", "a.org,port=81,step1.allow=10.0.0.1")]
     [InlineData("a.org,step1.allow=10.0.0.1", "a.org,allow=10.0.0.2", "a.org,allow=10.0.0.2")]

@@ -15,7 +15,7 @@ internal sealed class RestartFlags : SpecFlags
     {
         _condition = Text("--restart-condition", "When to restart a task that has exited: any (default), on-failure or none");
         _delay = Text("--restart-delay", "Delay between restart attempts (default: 5s); doubled each time a task fails within 10s, up to 5m");
-        _attempts = Number("--restart-max-attempts", "Maximum number of restarts within the window (default: unlimited)");
+        _attempts = Number("--restart-max-attempts", "Maximum number of restarts within the window (default: unlimited; 3 for jobs in production)");
         _window = Text("--restart-window", "Time window in which restart attempts are counted (default: unlimited)");
     }
 

@@ -27,7 +27,8 @@ internal sealed class UpdatePolicyFlags : SpecFlags
         (_get, _set) = (get, set);
         _parallelism = Number(prefix + "parallelism", "Maximum number of tasks to replace simultaneously (default: 1; 0: all)");
         _delay = Text(prefix + "delay", "Delay between task replacements (default: 0s)");
-        _order = Text(prefix + "order", "stop-first (default), or start-first: the old task stays until the new one runs");
+        _order = Text(
+            prefix + "order", "stop-first (default), or start-first (default in production, without data): the old task stays until the new one runs");
         _monitor = Text(prefix + "monitor", "A new task counts as failed if it exits within this time after starting (default: 5s)");
         _failureAction = Text(prefix + "failure-action", $"Action when too many tasks fail: {actions}");
         _maxFailureRatio = Text(prefix + "max-failure-ratio", "Fraction of tasks that may fail, from 0 (default) to 1");
@@ -35,7 +36,9 @@ internal sealed class UpdatePolicyFlags : SpecFlags
     }
 
     public static UpdatePolicyFlags ForUpdates(bool isUpdate) =>
-        new(isUpdate, "--update-", "pause (default), continue or rollback", spec => spec.Update, (spec, policy) => spec with { Update = policy });
+        new(
+            isUpdate, "--update-", "pause (default), continue, or rollback (default in production)", spec => spec.Update,
+            (spec, policy) => spec with { Update = policy });
 
     public static UpdatePolicyFlags ForRollbacks(bool isUpdate) =>
         new(isUpdate, "--rollback-", "pause (default) or continue", spec => spec.Rollback, (spec, policy) => spec with { Rollback = policy });

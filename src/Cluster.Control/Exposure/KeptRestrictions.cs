@@ -67,19 +67,24 @@ internal static class KeptRestrictions
         bool reopens = successors.All(HasGuards) && Widens(Reach.Of(route), [.. successors.Select(Reach.Of)]);
         if (reopens)
         {
-            return successors.Select(other => WithCredentialsOf(WithGuardsOf(route, other), other));
+            return successors.Select(other => WithLimitsOf(WithGuardsOf(route, other), other));
         }
 
         RouteSpec? successor = Array.Find(successors, other => other.Address == route.Address);
-        return [successor is null ? route : WithCredentialsOf(route, successor)];
+        return [successor is null ? route : WithLimitsOf(route, successor)];
     }
 
-    /// <summary>A user or a password that the update has revoked stays so, and passwords stay off plain HTTP.</summary>
-    private static RouteSpec WithCredentialsOf(RouteSpec route, RouteSpec failed)
+    /// <summary>Keeps what <see cref="Reach"/> does not compare: revoked users, a new condition, and the end of plain HTTP.</summary>
+    private static RouteSpec WithLimitsOf(RouteSpec route, RouteSpec failed)
     {
         if (!failed.Users.IsEmpty && route.Users.Except(failed.Users, StringComparer.Ordinal).Any())
         {
             route = route with { Users = failed.Users };
+        }
+
+        if (route.Condition.Length == 0)
+        {
+            route = route with { Condition = failed.Condition };
         }
 
         bool wouldServePlain = route.Tls == RouteTls.Optional && failed.Tls == RouteTls.Required;

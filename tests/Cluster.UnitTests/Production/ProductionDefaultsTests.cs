@@ -165,7 +165,7 @@ public sealed class ProductionDefaultsTests : UpdateTests
         }
 
         Scene.Settle();
-        Scene.Report(Assert.Single(New(), static task => task.IsCurrent()), TaskState.Ready);
+        Scene.Report(Assert.Single(New(), static task => task.DesiredState <= TaskState.Running), TaskState.Ready);
         Scene.Settle();
 
         Assert.Equal(("web:1", 0), (Service.Spec.Container.Image, Running()));

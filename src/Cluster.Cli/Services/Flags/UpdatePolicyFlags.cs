@@ -28,7 +28,8 @@ internal sealed class UpdatePolicyFlags : SpecFlags
         _parallelism = Number(prefix + "parallelism", "Maximum number of tasks to replace simultaneously (default: 1; 0: all)");
         _delay = Text(prefix + "delay", "Delay between task replacements (default: 0s)");
         _order = Text(
-            prefix + "order", "stop-first (default), or start-first (default in production, without data): the old task stays until the new one runs");
+            prefix + "order",
+            "stop-first (default), or start-first (default in production, without data): the old task stays until the new one runs");
         _monitor = Text(prefix + "monitor", "A new task counts as failed if it exits within this time after starting (default: 5s)");
         _failureAction = Text(prefix + "failure-action", $"Action when too many tasks fail: {actions}");
         _maxFailureRatio = Text(prefix + "max-failure-ratio", "Fraction of tasks that may fail, from 0 (default) to 1");

@@ -44,7 +44,9 @@ public static class NodeChange
             Node node = (await daemon.CallAsync(() => daemon.Control.GetNodeAsync(new GetNodeRequest { Node = name }, daemon.Soon(ct)))).Node;
             if (!change(node.Spec)) return false;
             UpdateNodeRequest request = new() { NodeId = node.Id, Version = node.Meta.Version, Spec = node.Spec };
-            await daemon.ChangeAsync(id => daemon.Control.UpdateNodeAsync(new UpdateNodeRequest(request) { RequestId = id }, daemon.Soon(ct)), ct);
+            UpdateNodeResponse response = await daemon.ChangeAsync(
+                id => daemon.Control.UpdateNodeAsync(new UpdateNodeRequest(request) { RequestId = id }, daemon.Soon(ct)), ct);
+            await daemon.RemarkAsync(response.Warnings, []);
             return true;
         });
 }

@@ -113,6 +113,7 @@ public sealed class ProblemLoop(StoreView start)
             .. OfServices(CrashRules.FindEviction),
             .. OfServices(CrashRules.FindCrashLoop),
             .. OfServices(ReplicaRules.Find),
+            .. OfServices(PlacementRules.Find),
             .. MemberRules.Find(situation),
             .. OfServices(JobRules.FindOverdue),
             BackupRules.FindOmissions(situation),

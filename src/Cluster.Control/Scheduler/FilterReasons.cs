@@ -54,16 +54,13 @@ internal static class FilterReasons
         ConstraintExpression expression, NodeRecord node, string service, bool isDataElsewhere)
     {
         string? value = expression.ValueOn(node);
-        string label = expression.Key.StartsWith(ConstraintExpression.NodeLabelPrefix, StringComparison.Ordinal)
-            ? expression.Key[ConstraintExpression.NodeLabelPrefix.Length..]
-            : "";
         string? useless = isDataElsewhere ? "a label does not help there: the data is on another node"
             : node.Status.State != NodeState.Ready ? "a label does not help while the node is down" : null;
         return new(
             $"constraint {expression.Text}",
             value switch { null => "the node does not match", "" => "it has no such label", _ => $"its {expression.Key} is {value}" },
-            label.Length > 0 && expression is { Operator: "==", Value: { } wanted }
-                ? useless ?? $"cluster node update --label-add {label}={wanted} {node.Spec.Name}"
+            ConstraintAdvice.FindLabelCommand(expression, node) is { } addLabel
+                ? useless ?? addLabel
                 : $"cluster service update --constraint-rm '{expression.Text}' {service}");
     }
 
@@ -101,6 +98,10 @@ internal static class FilterReasons
                 ? $"or let the volume fail over to its replica, which cluster volume inspect {volume} shows"
                 : $"or cluster service update --release-volumes {service}, to start with "
                     + $"the {(HostPaths.IsPath(volume) ? "directory" : "volume")} of that name that another node has, or an empty one"));
+
+    /// <summary>For a node that the constraints exclude too, so that giving up the data would not bring a task there.</summary>
+    public static FilterReason OfDataWithUnmetConstraints(string volume, string node, string service, bool isMissing) =>
+        OfData(volume, node, service, isMissing, hasReplica: false) with { Remedy = $"let the service run on {node}, or correct its constraints" };
 
     public static FilterReason OfNeighbour(ConstraintExpression expression, string service) => new(
         $"constraint {expression.Text}",

@@ -81,6 +81,8 @@ internal sealed class NodeFilters
     /// <summary>Whether data outside named volumes may bind the tasks.</summary>
     public bool HasOtherData { get; }
 
+    public PlacementConstraints Constraints => _constraints;
+
     /// <summary>The constraints that the node does not meet.</summary>
     public IEnumerable<string> UnmetOn(NodeRecord node) => _constraints.Unmet(node).Select(static one => one.Text);
 
@@ -216,7 +218,11 @@ internal sealed class NodeFilters
         if (EncryptionChecks.FindObstacle(view, node) is { } unable) yield return FilterReasons.OfTrafficEncryption(unable);
         else if (!HasKeys(view, node)) yield return FilterReasons.Encryption;
         if (Volumes.FindMissing(node) is { } volume) yield return FilterReasons.OfVolume(volume, node);
-        if (Data.FindElsewhere(node.Id) is { } data)
+        if (!_constraints.Matches(node) && Data.FindElsewhere(node.Id) is { } kept)
+        {
+            yield return FilterReasons.OfDataWithUnmetConstraints(kept.Volume, kept.Node, ServiceName, Data.Problem.Length > 0);
+        }
+        else if (Data.FindElsewhere(node.Id) is { } data)
         {
             bool hasReplica = view.Volumes.Any(one => one.Name == data.Volume && one.NodeName == data.Node && one.IsLeased);
             yield return FilterReasons.OfData(data.Volume, data.Node, ServiceName, Data.Problem.Length > 0, hasReplica);

@@ -1,11 +1,14 @@
 using Cluster.Control.Allocator;
 using Cluster.Control.Api;
+using Cluster.Control.Orchestrator;
+using Cluster.Model.Backups;
+using Cluster.Model.Placement;
 
 namespace Cluster.Control.Scheduler;
 
 /// <summary>
 /// Predicts, before a deployment is applied, which of its services no node could take, with the reasons from
-/// <see cref="PlacementReport"/>.
+/// <see cref="PlacementReport"/>. It also predicts which services a change of a node leaves without a node.
 /// </summary>
 public static class PlacementForecast
 {
@@ -28,6 +31,38 @@ public static class PlacementForecast
                 .Select(service => Explain(plan, service, load) is { } reason ? $"service {service.Spec.Name}: {reason}" : null).OfType<string>(),
         ];
     }
+
+    /// <summary>Returns one line for each service whose constraints only this node met, and that it meets no longer.</summary>
+    /// <param name="view">The state before the change.</param>
+    /// <param name="changed">The node with its new spec.</param>
+    public static IReadOnlyList<string> OfNodeChange(StoreView view, NodeRecord changed)
+    {
+        if (view.GetNode(changed.Id) is not { } present) return [];
+        NodeRecord before = WithWantedRole(present);
+        NodeRecord after = WithWantedRole(changed);
+        NodeRecord[] others = [.. view.Nodes.Where(node => node.Id != changed.Id && node.IsAvailable()).Select(WithWantedRole)];
+        IEnumerable<ServiceSpec> services = view.Services
+            .Where(static service => !service.Removing && !BackupLabels.IsTemporary(service.Spec))
+            .Select(static service => service.Spec)
+            .OrderBy(static service => service.Name, StringComparer.Ordinal);
+        List<string> lines = [];
+        foreach (ServiceSpec service in services)
+        {
+            PlacementConstraints constraints = PlacementConstraints.Of(service.Placement);
+            bool losesNode = constraints.Matches(before) && !constraints.Matches(after);
+            if (!losesNode || others.Any(constraints.Matches)) continue;
+            ConstraintExpression[] unmet = [.. constraints.Unmet(after)];
+            string effect = service.Mode == ServiceMode.Global ? $"stops on {after.Name}" : "can start no new task";
+            lines.Add(
+                $"service {service.Name} {effect}: {after.Name} no longer meets {string.Join(" and ", unmet.Select(static one => one.Text))}, "
+                    + $"and no other available node meets its constraints; {ConstraintAdvice.Of(unmet, after, service.Name, view.Nodes)}");
+        }
+
+        return lines;
+    }
+
+    /// <summary>Constraints read the role in the certificate, which follows the spec a few seconds later.</summary>
+    private static NodeRecord WithWantedRole(NodeRecord node) => node with { Certificate = node.Certificate with { Role = node.Spec.Role } };
 
     /// <summary>Returns null if a node could take the service.</summary>
     private static string? Explain(StoreView plan, ServiceRecord service, NodeSet load)

@@ -63,7 +63,7 @@ internal sealed class PlacementGroup(GroupKey key)
 
     /// <summary>Explains why no node fits, most frequent reason first.</summary>
     public string Explain(NodeSet load) => _reasons ??= Filters is { Data: { IsBound: true } data, ServiceName: var service }
-        ? data.Explain(load, service, string.Join("; ", ReasonsByCount()), Filters.UnmetOn)
+        ? data.Explain(load, service, string.Join("; ", ReasonsByCount()), Filters.Constraints)
         : Reasons();
 
     /// <summary>Drops the cached reasons, which also describe the state of a node that the task waits for.</summary>

@@ -1,4 +1,5 @@
 using Cluster.Control.Scheduler;
+using Cluster.Model.Placement;
 
 namespace Cluster.Control.Volumes;
 
@@ -237,18 +238,17 @@ internal sealed class VolumeAffinity
     /// <param name="load">Knows the nodes.</param>
     /// <param name="service">Its name.</param>
     /// <param name="others">What else keeps the task from nodes that are available.</param>
-    /// <param name="unmetOn">The constraints that a node does not meet.</param>
-    public string Explain(NodeSet load, string service, string others, Func<NodeRecord, IEnumerable<string>> unmetOn) =>
+    /// <param name="constraints">Those of the service.</param>
+    public string Explain(NodeSet load, string service, string others, PlacementConstraints constraints) =>
         Move switch
     {
         _ when Problem.Length > 0 => $"no suitable node ({Problem})",
-        null => ExplainPlace(load, service, others, unmetOn),
+        null => ExplainPlace(load, service, others, constraints),
         (var text, true) => $"{Model.Objects.TaskStatus.AwaitingVolume}: {text}",
-        var (text, _) => $"{ExplainPlace(load, service, others, unmetOn)}; {text}",
+        var (text, _) => $"{ExplainPlace(load, service, others, constraints)}; {text}",
     };
 
-    private string ExplainPlace(NodeSet load, string service, string others, Func<NodeRecord,
-        IEnumerable<string>> unmetOn)
+    private string ExplainPlace(NodeSet load, string service, string others, PlacementConstraints constraints)
     {
         string release = IsOfOneOffTask
             ? "--no-volumes runs the command elsewhere without that data"
@@ -273,10 +273,15 @@ internal sealed class VolumeAffinity
             " and ", there.GroupBy(HostPaths.IsPath).Select(static kind => MountData.Describe(string.Join(" and ", kind))));
         if (node is { Status: { State: NodeState.Ready, HasLeft: false }, Spec.Availability: NodeAvailability.Active })
         {
-            string unmet = string.Join(" and ", unmetOn(node));
-            string why = unmet.Length > 0 ? $"does not meet {unmet}" : $"cannot run it: {others}";
-            string remedy = unmet.Length > 0 ? $"give {name} the label or correct the constraint" : $"free resources on {name}";
-            return $"no suitable node (its data in {volumes} is on {name}, which {why}); {remedy}, or {release}";
+            string where = $"its data in {volumes} is on {name}";
+            ConstraintExpression[] unmet = [.. constraints.Unmet(node)];
+            if (unmet.Length == 0) return $"no suitable node ({where}, which cannot run it: {others}); free resources on {name}, or {release}";
+            NodeRecord[] nodes = [.. load.Nodes.Select(static one => one.Node).OfType<NodeRecord>()];
+            string remedy = IsOfOneOffTask ? "correct the constraint" : ConstraintAdvice.Of(unmet, node, service, nodes);
+
+            // Giving up the data starts nothing while the constraints exclude every node.
+            if (nodes.Any(constraints.Matches)) remedy += $"; otherwise, {release}";
+            return $"no suitable node ({where}, which does not meet {string.Join(" and ", unmet.Select(static one => one.Text))}); {remedy}";
         }
 
         (string state, string wayBack) = node switch

@@ -3,6 +3,7 @@ using Cluster.Api.Errors;
 using Cluster.Api.V1;
 using Cluster.Control.Api;
 using Cluster.Control.Membership;
+using Cluster.Control.Scheduler;
 using Cluster.Manager.Authorization;
 using Cluster.Manager.EventLoop;
 using Cluster.Model.Objects;
@@ -47,13 +48,14 @@ internal sealed partial class ControlService
         Model.Specs.NodeSpec spec = request.Spec.ToModel();
         if (spec.Role == Model.States.NodeRole.Worker) await CheckQuorumWithoutAsync(id, context.CancellationToken);
         Caller caller = authorizer.CallerOf(context);
+        StoreSnapshot before = control.Committed.Current;
         NodeRecord node = (await control.SubmitAsync(
             caller.Actor,
             requestId,
             NodeCommands.UpdateRequest,
             tx => CheckPromotion(tx, id, spec, caller) is { } error ? error : NodeCommands.Update(tx, id, request.Version, spec),
             context.CancellationToken)).OrThrow();
-        return new UpdateNodeResponse { Node = ToProto(node) };
+        return new UpdateNodeResponse { Node = ToProto(node), Warnings = { PlacementForecast.OfNodeChange(before, node) } };
     });
 
     public override Task<RemoveNodeResponse> RemoveNode(RemoveNodeRequest request, ServerCallContext context) => Replies.Of(async () =>

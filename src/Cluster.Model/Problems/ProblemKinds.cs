@@ -15,6 +15,7 @@ public static class ProblemKinds
     public const string QuorumLost = "quorum-lost";
 
     public const string MissingReplicas = "missing-replicas";
+    public const string MisplacedTask = "misplaced-task";
     public const string CrashLoop = "crash-loop";
     public const string NoPrimary = "no-primary";
     public const string OperationHeld = "operation-held";
@@ -49,6 +50,7 @@ public static class ProblemKinds
         BrokenPath,
         QuorumAtRisk,
         MissingReplicas,
+        MisplacedTask,
         CrashLoop,
         NoPrimary,
         OperationHeld,

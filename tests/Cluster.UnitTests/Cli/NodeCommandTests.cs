@@ -31,6 +31,17 @@ public sealed class NodeCommandTests : IAsyncLifetime
         """,
         await _daemon.OkAsync("node", "ls"));
 
+    [Theory]
+    [InlineData("node", "promote", "w1")]
+    [InlineData("node", "update", "--label-rm", "disk", "w1")]
+    public async Task Prints_the_warnings_about_a_node_change(params string[] arguments)
+    {
+        _daemon.Control.NodeWarnings.Add("service db can start no new task");
+        CliResult result = await _daemon.RunAsync(arguments);
+        Assert.Equal(0, result.ExitCode);
+        Assert.StartsWith("warning: service db can start no new task\n", result.Error, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Lists_nodes_in_other_formats()
     {

@@ -35,6 +35,37 @@ public sealed class ClusterStatusServiceTests
     }
 
     [Fact]
+    public async Task A_node_change_returns_the_services_that_it_leaves_without_a_node()
+    {
+        await using RunningManager leader = await RunningManager.StartWithFailoverAsync();
+        await using RpcChannel channel = leader.Connect(leader.ManagerCertificate);
+        Cluster.Api.V1.Control.ControlClient client = new(channel);
+        ServiceSpec db = new()
+        {
+            Name = "db",
+            Container = new() { Image = "lab/web:1" },
+            Placement = new() { Constraints = { "node.labels.disk!=slow" } },
+        };
+        await client.CreateServiceAsync(new() { RequestId = Base36.Format(1), Spec = db });
+
+        UpdateNodeResponse response = await Cluster.Api.Calls.NewestVersion.ChangeAsync(async () =>
+        {
+            Cluster.Api.V1.Node node = Assert.Single(await leader.NodesAsync());
+            node.Spec.Labels["disk"] = "slow";
+            return await client.UpdateNodeAsync(
+                new()
+                {
+                    RequestId = Base36.Format(2),
+                    NodeId = node.Id,
+                    Version = node.Meta.Version,
+                    Spec = node.Spec,
+                }
+            );
+        });
+        Assert.StartsWith("service db can start no new task", Assert.Single(response.Warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_list_of_nodes_agrees_with_the_status_about_an_unreachable_manager()
     {
         await using RunningManager leader = await RunningManager.StartWithFailoverAsync();

@@ -97,9 +97,11 @@ internal sealed partial class FakeControl : Cluster.Api.V1.Control.ControlBase
         });
     }
 
+    public List<string> NodeWarnings { get; } = [];
+
     public override async Task<UpdateNodeResponse> UpdateNode(UpdateNodeRequest request, ServerCallContext context)
     {
-        UpdateNodeResponse response = await Change(request, new UpdateNodeResponse());
+        UpdateNodeResponse response = await Change(request, new UpdateNodeResponse { Warnings = { NodeWarnings } });
         Nodes.Find(node => node.Id == request.NodeId)?.Spec = request.Spec;
         return response;
     }

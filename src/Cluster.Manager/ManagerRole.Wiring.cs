@@ -156,7 +156,8 @@ public sealed partial class ManagerRole
             options.TimeProvider, options.Loggers.CreateLogger<Problems.ProblemRunner>());
         InsightService insight = new(nodeExec, _control.Committed, options.NodeId, options.TimeProvider);
         Problems.ClusterStatusService status = new(
-            _control, _problems, leader, _serviceCounts, new Protection.ProtectionReport(_control, _sites), options.NodeId, options.TimeProvider);
+            _control, _problems, leader, _peers, _serviceCounts, new Protection.ProtectionReport(_control, _sites), options.NodeId,
+            options.TimeProvider);
         control.MarkUnreachableAsync = status.MarkUnreachableAsync;
         _clones = new(_control, nodeExec, volumeData, options.TimeProvider, options.Loggers.CreateLogger<Clones.CloneVolumeRemover>());
         _csi = new CsiCallRunner(_control, nodeExec, options.TimeProvider, options.Loggers.CreateLogger<CsiCallRunner>());

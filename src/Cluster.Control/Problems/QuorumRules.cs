@@ -21,19 +21,24 @@ public static class QuorumRules
 
     /// <summary>Returns the problem that a manager reports when it reaches no leader.</summary>
     /// <param name="rejection">Why the other managers refuse this one, or null if they do not.</param>
-    public static ProblemRecord DescribeLoss(string? rejection) =>
-        Symptom
+    /// <param name="unreachable">The names of the managers to which this one cannot connect.</param>
+    public static ProblemRecord DescribeLoss(string? rejection, IReadOnlyList<string> unreachable)
+    {
+        string reason =
+            "a majority of the managers must be up and able to reach each other; "
+            + "until then containers keep running, but nothing is changed or repaired, "
+            + "and tasks stop if their replicated volume loses a replica";
+        if (unreachable.Count > 0)
+        {
+            reason = $"it cannot reach {string.Join(", ", unreachable)}; {reason}";
+        }
+
+        return Symptom
             .Of(ProblemKinds.QuorumLost, Managers, stack: null)
             .Critical()
-            .Says(
-                "this manager reaches no leader",
-                rejection
-                    ?? "a majority of the managers must be up and able to reach each other; "
-                        + "until then containers keep running, but nothing is changed or repaired, "
-                        + "and tasks stop if their replicated volume loses a replica",
-                "cluster debug raft"
-            )
+            .Says("this manager reaches no leader", rejection ?? reason, "cluster debug raft")
             .Problem;
+    }
 
     internal static Symptom? Find(Situation situation)
     {

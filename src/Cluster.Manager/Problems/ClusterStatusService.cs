@@ -4,9 +4,11 @@ using Cluster.Control.Problems;
 using Cluster.Manager.Api;
 using Cluster.Manager.Authorization;
 using Cluster.Manager.EventLoop;
+using Cluster.Manager.Raft;
 using Cluster.Model.Objects;
 using Cluster.Model.Problems;
 using Cluster.Model.States;
+using Cluster.Raft;
 using Cluster.Store;
 using Grpc.Core;
 
@@ -17,6 +19,7 @@ internal sealed class ClusterStatusService(
     ManagerEventLoop control,
     ProblemRunner runner,
     LeaderClient leader,
+    PeerTransport peers,
     ServiceCountCache counts,
     Protection.ProtectionReport protection,
     NodeId self,
@@ -127,10 +130,33 @@ internal sealed class ClusterStatusService(
         }
         catch (Exception e) when (!ct.IsCancellationRequested && e is OperationCanceledException or RpcException)
         {
-            ProblemRecord loss = QuorumRules.DescribeLoss(leader.Rejection());
-            return DescribeOwnState([loss], "without a leader, this is only the last state that this manager knows");
+            return DescribeWithoutLeader();
         }
     }
+
+    private V1.GetStatusResponse DescribeWithoutLeader()
+    {
+        // The links of a removed manager fail too, although the other managers are up.
+        string? rejection = leader.Rejection();
+        NodeRecord[] unreachable = rejection is null
+            ? [.. control.Committed.Current.Managers.Where(HasBrokenLink)]
+            : [];
+        string[] names = [.. unreachable.Select(static node => node.Name).Order(StringComparer.Ordinal)];
+        V1.GetStatusResponse status = DescribeOwnState(
+            [QuorumRules.DescribeLoss(rejection, names)],
+            "without a leader, this is only the last state that this manager knows"
+        );
+        HashSet<string> ids = [.. unreachable.Select(static node => node.Id.ToString())];
+        foreach (V1.ManagerSummary manager in status.Managers.Where(one => ids.Contains(one.NodeId)))
+        {
+            manager.Reachable = false;
+        }
+
+        return status;
+    }
+
+    private bool HasBrokenLink(NodeRecord node) =>
+        peers.ProblemWith(new MemberId(node.Manager!.RaftMemberId)) is not null;
 
     private async Task<V1.GetStatusResponse> ReadHereAsync(V1.GetStatusRequest request, CancellationToken ct)
     {

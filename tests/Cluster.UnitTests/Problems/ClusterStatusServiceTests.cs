@@ -32,6 +32,13 @@ public sealed class ClusterStatusServiceTests
         Assert.False(status.HasSpareManagers);
         Assert.Equal(2, status.Nodes.Total);
         Assert.Contains("without a leader", Assert.Single(status.Unknowns), StringComparison.Ordinal);
+
+        ManagerSummary lost = Assert.Single(status.Managers, static one =>
+            one is { HasReachable: true, Reachable: false }
+        );
+        Assert.Equal(leader.Node.Id.ToString(), lost.NodeId);
+        Problem loss = Assert.Single(status.Problems, static problem => problem.Kind == ProblemKinds.QuorumLost);
+        Assert.StartsWith($"it cannot reach {lost.Name}; a majority", loss.Reason, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -62,7 +69,11 @@ public sealed class ClusterStatusServiceTests
                 }
             );
         });
-        Assert.StartsWith("service db can start no new task", Assert.Single(response.Warnings), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "service db can start no new task",
+            Assert.Single(response.Warnings),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]

@@ -40,7 +40,8 @@ internal sealed class ServiceCreateCommand : CliCommand
 
     protected override async Task RunAsync(ParseResult flags, DaemonConnection daemon, CancellationToken ct)
     {
-        ServiceSpec spec = Read(flags);
+        ServiceSpec given = ReadArguments(flags);
+        ServiceSpec spec = ApplyFlags(given, flags);
         if (!flags.GetValue(_noResolve))
             spec = spec.WithImages(await ImagePins.GetAsync(daemon, Context.Error.WriteLine, spec.Container.Images(), preferKnown: false, ct));
 
@@ -49,7 +50,7 @@ internal sealed class ServiceCreateCommand : CliCommand
             id => daemon.Control.CreateServiceAsync(new CreateServiceRequest(request) { RequestId = id }, daemon.Soon(ct)), ct);
         await Output.WriteLineAsync(response.Service.Id);
         await Output.FlushAsync(ct);
-        await daemon.RemarkAsync(response.Warnings, response.Notes);
+        await daemon.RemarkAsync(response.Warnings, [.. response.Notes, .. _spec.NotesOn(given, flags)]);
         if (flags.GetValue(_detach)) return;
         await ServiceWaiter.WaitAsync(daemon, Context, flags.GetValue(_quiet), [response.Service], flags.GetValue(_timeout), ct);
         await WarnOfAnonymousVolumesAsync(daemon, response.Service, ct);
@@ -66,13 +67,18 @@ internal sealed class ServiceCreateCommand : CliCommand
         await daemon.WarnAsync(Model.Volumes.AnonymousData.Warnings(service.ToModel().Spec, reported));
     }
 
-    private ServiceSpec Read(ParseResult flags)
+    private ServiceSpec ReadArguments(ParseResult flags)
     {
         string[] command = flags.GetRequiredValue(_command);
         if (command[0].StartsWith('-')) throw new CliException($"{UnknownWord.DescribeFlag(command[0], this)}; see 'cluster service create --help'");
         ContainerSpec container = new() { Image = command[0], Args = command.Skip(1).ToValueList() };
         string name = flags.GetValue(_name) ?? GeneratedName.Of(command[0], Context.Ids.Next(), "service");
-        ServiceSpec spec = _spec.Apply(new ServiceSpec { Name = name, Container = container }, flags);
+        return new ServiceSpec { Name = name, Container = container };
+    }
+
+    private ServiceSpec ApplyFlags(ServiceSpec given, ParseResult flags)
+    {
+        ServiceSpec spec = _spec.Apply(given, flags);
 
         // Validate locally, so that catching a typo needs no cluster. The managers validate again.
         return ServiceSpecValidator.Validate(spec) is { } error ? throw new CliException(error.Message) : spec;

@@ -52,7 +52,7 @@ internal sealed class ContainerSection(
     private static (ValueList<string> Program, ValueList<string> Args) Program(Field entrypoint, Field command)
     {
         ValueList<string>? program = Words(entrypoint), args = Words(command);
-        if (program is { IsEmpty: true })
+        if (program is [] or [""])
         {
             if (args is not { IsEmpty: false }) entrypoint.Error("an empty entrypoint clears the image's: name a program here, or under command");
             return (args ?? [], []);

@@ -12,12 +12,13 @@ public static class ContainerReader
     {
         json.Only("Isolation", "default");
         JsonFields dns = json.Object("DNSConfig");
+        (ValueList<string> command, ValueList<string> arguments) = ReadCommand(json, "Command", "Args");
         return new ContainerSpec
         {
             Image = json.Text("Image"),
             Labels = json.Map("Labels"),
-            Command = json.Texts("Command"),
-            Args = json.Texts("Args"),
+            Command = command,
+            Args = arguments,
             Hostname = NotEmpty(json.Text("Hostname")),
             // Clients send the name alone when their own environment lacks the variable.
             Env = [.. json.Texts("Env").Where(static variable => variable.Contains('=', StringComparison.Ordinal))],
@@ -49,6 +50,16 @@ public static class ContainerReader
             Readiness = HealthCheckOf(json.ObjectOrNull("Readiness")),
             PrimaryCheck = HealthCheckOf(json.ObjectOrNull("PrimaryCheck")),
         };
+    }
+
+    /// <summary>An entrypoint of one empty string clears the image's entrypoint, so the command becomes the program.</summary>
+    internal static (ValueList<string> Command, ValueList<string> Arguments) ReadCommand(JsonFields json, string entrypointField, string commandField)
+    {
+        ValueList<string> entrypoint = json.Texts(entrypointField);
+        ValueList<string> command = json.Texts(commandField);
+        if (entrypoint is not [""]) return (entrypoint, command);
+        if (command.IsEmpty) throw ApiException.Invalid($"No command specified: {entrypointField} is empty, and there is no {commandField}");
+        return (command, []);
     }
 
     public static ValueList<Ulimit> UlimitsOf(JsonFields json) =>

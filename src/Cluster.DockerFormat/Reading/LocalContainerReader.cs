@@ -17,7 +17,7 @@ public static class LocalContainerReader
         // An attach request repeats the first field, and the others are in the query string.
         json.Pass("AttachStdin", "name", "platform");
         UnsupportedContainerFields.RefuseOfConfig(json);
-        (ValueList<string> command, ValueList<string> arguments) = ReadCommand(json);
+        (ValueList<string> command, ValueList<string> arguments) = ContainerReader.ReadCommand(json, "Entrypoint", "Cmd");
         ContainerSpec container = new()
         {
             Image = json.Text("Image"),
@@ -56,14 +56,6 @@ public static class LocalContainerReader
         spec = WithVolumes(spec, json.Object("Volumes").Names) with { ExposedPorts = ReadExposed(json, spec.Ports) };
         json.RefuseRest();
         return spec;
-    }
-
-    /// <summary>An entrypoint of one empty string clears the image's entrypoint.</summary>
-    private static (ValueList<string> Command, ValueList<string> Arguments) ReadCommand(JsonFields json)
-    {
-        ValueList<string> entrypoint = json.Texts("Entrypoint"), command = json.Texts("Cmd");
-        if (entrypoint is not [""]) return (entrypoint, command);
-        return command.IsEmpty ? throw ApiException.Invalid("No command specified: Entrypoint is empty, and there is no Cmd") : (command, []);
     }
 
     /// <summary>

@@ -86,6 +86,15 @@ public sealed class LenientRequestTests : IAsyncLifetime
     }
 
     [Fact]
+    public void A_command_of_one_empty_word_clears_the_entrypoint_of_a_service()
+    {
+        const string Service = """{"TaskTemplate":{"ContainerSpec":{"Command":[""],"Args":["sleep","1"]}}}""";
+        Cluster.Model.Specs.ContainerSpec container = ServiceReader.Read(JsonNode.Parse(Service)!.AsObject()).Container;
+        Assert.Equal(["sleep", "1"], container.Command);
+        Assert.Empty(container.Args);
+    }
+
+    [Fact]
     public async Task Takes_a_variable_without_a_value()
     {
         Assert.Equal("NOTSET", (string?)(await RunAsync("web", """ "Env":["NOTSET"] """))["Config"]!["Env"]![0]);

@@ -43,14 +43,12 @@ internal sealed class ProcessFlags : SpecFlags
 
     public override ServiceSpec Apply(ServiceSpec spec, ParseResult flags)
     {
-        ContainerSpec container = spec.Container;
+        ContainerSpec container = WithCommand(spec.Container, flags);
         return spec with
         {
             Container = container with
             {
                 Env = _env.Apply(flags, container.Env, ReadEnvironment(flags), NameOf, static (variable, name) => NameOf(variable) == NameOf(name)),
-                Command = ValueOr(flags, _entrypoint, container.Command, Words),
-                Args = _args is null ? container.Args : ValueOr(flags, _args, container.Args, Words),
                 User = TextOr(flags, _user, container.User),
                 Groups = _groups.Apply(flags, container.Groups),
                 WorkingDirectory = TextOr(flags, _workdir, container.WorkingDirectory),
@@ -63,6 +61,27 @@ internal sealed class ProcessFlags : SpecFlags
             },
         };
     }
+
+    public override IEnumerable<string> NotesOn(ServiceSpec spec, ParseResult flags) =>
+        HasEmptyEntrypoint(flags) && WithCommand(spec.Container, flags).Command.IsEmpty
+            ? ["with --entrypoint '', the image's entrypoint runs; to run without it, give the program as --entrypoint"]
+            : [];
+
+    /// <summary>
+    /// At creation, an empty entrypoint clears the image's, so the words after the image become the program. In an
+    /// update, it removes the service's own entrypoint, as in Swarm.
+    /// </summary>
+    private ContainerSpec WithCommand(ContainerSpec container, ParseResult flags)
+    {
+        if (!IsUpdate && HasEmptyEntrypoint(flags)) return container with { Command = container.Args, Args = [] };
+        return container with
+        {
+            Command = ValueOr(flags, _entrypoint, container.Command, Words),
+            Args = _args is null ? container.Args : ValueOr(flags, _args, container.Args, Words),
+        };
+    }
+
+    private bool HasEmptyEntrypoint(ParseResult flags) => IsGiven(flags, _entrypoint) && Words(flags.GetValue(_entrypoint) ?? "").IsEmpty;
 
     private static ValueList<string> Words(string text) => ShellWords.Split(text).OrFail();
 

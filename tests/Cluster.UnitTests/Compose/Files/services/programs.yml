@@ -3,6 +3,7 @@ services:
   list: {image: busybox, command: [sh, -c, "echo $$HOME"]}
   no-entrypoint: {image: busybox, entrypoint: [], command: [sleep, "1"]}
   empty-entrypoint: {image: busybox, entrypoint: "", command: sleep 1}
+  empty-word: {image: busybox, entrypoint: [""], command: [sleep, "1"]}
   own-entrypoint: {image: busybox, entrypoint: [tini, --], command: []}
   images-own: {image: busybox, entrypoint: null, command: }
   block:
@@ -13,6 +14,7 @@ services:
       "exit 0"
 # gives app_block: image busybox; args sh -c 'exit 0'
 # gives app_empty-entrypoint: image busybox; command sleep 1
+# gives app_empty-word: image busybox; command sleep 1
 # gives app_images-own: image busybox
 # gives app_line: image busybox; args sh -c 'echo "$HOME" && sleep 1'
 # gives app_list: image busybox; args sh -c 'echo $HOME'

@@ -1,5 +1,7 @@
 using System.Text;
 using Cluster.Api.V1;
+using Cluster.Backups.Restoring;
+using Cluster.Client.Doctor;
 using Cluster.Model.Objects;
 using Cluster.Model.Validation;
 using Cluster.Model.Volumes;
@@ -21,6 +23,9 @@ internal sealed class JobRunner(DaemonConnection daemon, CliContext context)
     private const string InterruptNotice = "received, cleaning up";
 
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>The list of nodes is too large to read at each poll.</summary>
+    private static readonly TimeSpan NodeCheckPeriod = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan RemovalTimeout = TimeSpan.FromSeconds(10);
 
@@ -135,6 +140,7 @@ internal sealed class JobRunner(DaemonConnection daemon, CliContext context)
         using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(ct);
         Task? following = null;
         string told = "";
+        long nodesCheckedAt = context.Time.GetTimestamp();
         try
         {
             while (true)
@@ -155,6 +161,13 @@ internal sealed class JobRunner(DaemonConnection daemon, CliContext context)
                 if (task is { DesiredState: > TaskState.Running, Status.State: TaskState.Running })
                 {
                     await RequireNodeUpAsync(task, ct);
+                }
+
+                bool isNodeCheckDue = context.Time.GetElapsedTime(nodesCheckedAt) >= NodeCheckPeriod;
+                if (isNodeCheckDue && task is { Status.State: < TaskState.Starting })
+                {
+                    await RequireNodeThatStartsTasksAsync(service, ct);
+                    nodesCheckedAt = context.Time.GetTimestamp();
                 }
 
                 if (task is { Status.Error.Length: > 0 } && task.Status.Error != told)
@@ -202,6 +215,36 @@ internal sealed class JobRunner(DaemonConnection daemon, CliContext context)
         if (node is null or { Status.State: Model.States.NodeState.Down })
         {
             throw new CliException($"restic failed: its node {node?.Name ?? task.NodeId.ToString()} is down");
+        }
+    }
+
+    /// <summary>A node that cannot start tasks, as with a full disk, needs a repair. The job's time limit begins only when it runs.</summary>
+    private async Task RequireNodeThatStartsTasksAsync(Service service, CancellationToken ct)
+    {
+        NodeRecord[] candidates;
+        try
+        {
+            candidates =
+            [
+                .. (await daemon.ListNodesAsync(ct))
+                    .Select(static node => node.ToModel())
+                    .Where(static node => node.Status.State != Model.States.NodeState.Down)
+                    .Where(node => !Constraints.UnmetOn(node, service.Spec.Placement?.Constraints ?? []).Any()),
+            ];
+        }
+        catch (RpcException e) when (e.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded)
+        {
+            // The job outlasts an election.
+            return;
+        }
+
+        NodeRecord[] obstructed = [.. candidates.Where(static node => node.IsObstructed)];
+        bool hasUsableNode = candidates.Any(static node =>
+            node is { IsObstructed: false, Spec.Availability: Model.States.NodeAvailability.Active }
+        );
+        if (obstructed.Length > 0 && !hasUsableNode)
+        {
+            throw new CliException($"restic did not run: {string.Join(' ', HostWarnings.Describe(obstructed))}");
         }
     }
 

@@ -43,7 +43,8 @@ internal static class HostWarnings
         return reasons.Length == 0 ? [] : [$"warning: service {service} was not deployed to every node:", .. reasons];
     }
 
-    private static IEnumerable<string> Describe(IEnumerable<NodeRecord> nodes)
+    /// <summary>Says for each of these nodes why it cannot start tasks.</summary>
+    public static IEnumerable<string> Describe(IEnumerable<NodeRecord> nodes)
     {
         NodeRecord[] obstructed = [.. nodes.OrderBy(static node => node.Spec.Name, StringComparer.Ordinal)];
         foreach (NodeRecord node in obstructed.Take(MaxNodes))

@@ -12,7 +12,7 @@ internal enum Breach
     /// <summary>Two tasks live in one slot.</summary>
     SlotTwice,
 
-    /// <summary>A job did again what had succeeded, or more at a time than it may.</summary>
+    /// <summary>A job did again what had succeeded, or ran more tasks at a time or more retries than it may.</summary>
     JobTwice,
 
     /// <summary>A service started before one that it depends on.</summary>

@@ -19,7 +19,7 @@ internal sealed class ConvergenceCheck(SimulationWorld world, AssignmentChecks c
     /// <summary>Null: all has come right.</summary>
     public string? Find()
     {
-        if (!world.Workload.IsQuiet) return "a client has no answer";
+        if (!world.Workload.IsQuiet || world.Production is { IsQuiet: false }) return "a client has no answer";
         if (world.Leader?.Process is not { } leader) return "nobody leads";
         StoreSnapshot state = world.History.Head;
         return FindInManagers(leader, state) ?? FindInNodes(state) ?? FindInServices(leader, state) ?? FindInMachines(state);
@@ -115,8 +115,8 @@ internal sealed class ConvergenceCheck(SimulationWorld world, AssignmentChecks c
         if (service.Update is not ({ IsPaused: true } or { IsGoingOn: true }) && !service.Spec.Mode.IsJob()
             && current.Any(t => t.Template != service.Template))
             return "its task is not of the service's template, and no update has paused";
-        bool isHeldBeside = UpdateChecks.PolicyOf(service).Order == UpdateOrder.StartFirst && WaitsForMember(state, service);
-        if (SlotChecks.AreTwoForNothing(service, current.Length) && !isHeldBeside) return "it has two tasks, which nobody wants side by side";
+        bool isHeldBeside = UpdateChecks.PolicyOf(state, service).Order == UpdateOrder.StartFirst && WaitsForMember(state, service);
+        if (SlotChecks.AreTwoForNothing(state, service, current.Length) && !isHeldBeside) return "it has two tasks, which nobody wants side by side";
         return current.Select(task => FindInTask(leader, state, task)).FirstOrDefault(wrong => wrong is not null);
     }
 

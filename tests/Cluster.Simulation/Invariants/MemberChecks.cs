@@ -182,7 +182,7 @@ internal sealed class MemberChecks(SimulationWorld world)
     private static int DefaultLimitOf(StoreSnapshot before, ServiceRecord service)
     {
         ServiceRecord[] versions = [service, before.GetService(service.Id) ?? service];
-        return versions.Max(static one => one.Update is { IsGoingOn: true } ? WidthOf(UpdateChecks.PolicyOf(one)) : 1);
+        return versions.Max(one => one.Update is { IsGoingOn: true } ? WidthOf(UpdateChecks.PolicyOf(before, one)) : 1);
 
         static int WidthOf(UpdatePolicy policy) => policy.Parallelism == 0 ? int.MaxValue : policy.Parallelism;
     }

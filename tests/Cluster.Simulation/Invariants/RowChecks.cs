@@ -1,6 +1,7 @@
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.States;
+using Cluster.Simulation.Production;
 using Cluster.Simulation.World;
 using Cluster.Store;
 using Cluster.Store.Replication;
@@ -12,6 +13,7 @@ internal sealed class RowChecks(SimulationWorld world)
 {
     private readonly UpdateChecks _updates = new(world);
     private readonly MigrationChecks _migrations = new(world);
+    private readonly JobRetryChecks _retries = new(world);
     private readonly MemberChecks _members = new(world);
     private readonly PlaceChecks _places = new(world);
     private readonly SlotChecks _slots = new(world);
@@ -68,6 +70,8 @@ internal sealed class RowChecks(SimulationWorld world)
         GlobalChecks.Check(world, batch, state);
         SilentNodeChecks.Check(world, before, batch, state);
         JobChecks.Check(world, before, batch, state);
+        _retries.Check(before, batch, state);
+        if (world.HasProduction) ProductionCounts.Add(world.Counts, batch, state);
         if (world.HasMigrations) _migrations.Check(batch, state);
         else DependencyChecks.Check(world, before, batch, state);
         AllocationChecks.Check(batch, state);

@@ -18,7 +18,7 @@ internal sealed class SlotChecks(SimulationWorld world)
         ServiceRecord? service = state.GetService(id);
 
         // Who may run beside another one does not wait for its end either.
-        bool startsFirst = service is not null && UpdateChecks.PolicyOf(service).Order == UpdateOrder.StartFirst;
+        bool startsFirst = service is not null && UpdateChecks.PolicyOf(state, service).Order == UpdateOrder.StartFirst;
         if (startsFirst && current is [{ DesiredState: TaskState.Running } next])
         {
             foreach (TaskRecord old in before.TasksOfSlot(id, slot).Where(static task => task.DesiredState == TaskState.Running))
@@ -29,7 +29,7 @@ internal sealed class SlotChecks(SimulationWorld world)
         bool areToRun = current.All(static task => task.DesiredState == TaskState.Running);
         bool mayBeTwo = current is [{ } one, { } other] && service is not null
             && (((service.Update is { IsGoingOn: true } or { IsPaused: true } || IsDrained(state, one) || IsDrained(state, other))
-                    && (!areToRun || UpdateChecks.PolicyOf(service).Order == UpdateOrder.StartFirst))
+                    && (!areToRun || UpdateChecks.PolicyOf(state, service).Order == UpdateOrder.StartFirst))
                 || (WasThere(before, one) && WasThere(before, other)));
         BreachException.Require(
             mayBeTwo, Breach.SlotTwice, $"v{state.Version}: slot {slot} of {service?.Spec.Name} has {current.Length} tasks that are to run: "
@@ -39,8 +39,9 @@ internal sealed class SlotChecks(SimulationWorld world)
     }
 
     /// <summary>After the calm, when what was begun by another order has been brought to the present one.</summary>
-    public static bool AreTwoForNothing(ServiceRecord service, int current) => current > 1 && service.Update is not { IsGoingOn: true }
-        && !(service.Update is { IsPaused: true } && UpdateChecks.PolicyOf(service).Order == UpdateOrder.StartFirst);
+    public static bool AreTwoForNothing(StoreSnapshot state, ServiceRecord service, int current) =>
+        current > 1 && service.Update is not { IsGoingOn: true }
+        && !(service.Update is { IsPaused: true } && UpdateChecks.PolicyOf(state, service).Order == UpdateOrder.StartFirst);
 
     private static bool IsDrained(StoreSnapshot state, TaskRecord task) =>
         state.GetNode(task.NodeId) is { Spec.Availability: NodeAvailability.Drain };

@@ -1,3 +1,4 @@
+using Cluster.Control.Production;
 using Cluster.Model.Ids;
 using Cluster.Model.Objects;
 using Cluster.Model.Placement;
@@ -15,9 +16,9 @@ internal sealed class UpdateChecks(SimulationWorld world)
     /// <summary>Nobody has asked for this change of the spec, but for the policy that is in it.</summary>
     public bool IsRollback(ServiceRecord? before, ServiceRecord after, StoreSnapshot state)
     {
-        bool mayGoBack =
-            before is { Update.State: UpdateState.Updating, Spec.Update.FailureAction: UpdateFailureAction.Rollback }
-            or { Update.Trial: not null } || TrialChecks.IsForRequests(after);
+        bool goesBackOnFailure = before is { Update.State: UpdateState.Updating }
+            && UpdatePolicyOf(state, before.Spec).FailureAction == UpdateFailureAction.Rollback;
+        bool mayGoBack = goesBackOnFailure || before is { Update.Trial: not null } || TrialChecks.IsForRequests(after);
         bool isRollback = mayGoBack && before?.PreviousSpec is { } previous
             && after.Update is { State: UpdateState.RollbackStarted or UpdateState.RollbackPaused or UpdateState.RollbackCompleted }
             && after.Spec == WithRecreatedObjects(previous, state) && after.PreviousSpec is null;
@@ -43,11 +44,20 @@ internal sealed class UpdateChecks(SimulationWorld world)
     }
 
     /// <summary>That of the update, or of the rollback, whichever goes on.</summary>
-    public static UpdatePolicy PolicyOf(ServiceRecord service) =>
-        service.Update is { State: UpdateState.RollbackStarted or UpdateState.RollbackPaused } ? service.Spec.Rollback
-        : service is { Spec.Update.Strategy: UpdateStrategy.Rolling, Update: null or { Trial: null } }
-            ? service.Spec.Update
-        : service.Spec.Update with { Order = UpdateOrder.StartFirst };
+    public static UpdatePolicy PolicyOf(StoreSnapshot state, ServiceRecord service)
+    {
+        if (service.Update is { State: UpdateState.RollbackStarted or UpdateState.RollbackPaused }) return RollbackPolicyOf(state, service.Spec);
+        UpdatePolicy policy = UpdatePolicyOf(state, service.Spec);
+        bool isRolling = service is { Spec.Update.Strategy: UpdateStrategy.Rolling, Update: null or { Trial: null } };
+        return isRolling ? policy : policy with { Order = UpdateOrder.StartFirst };
+    }
+
+    /// <summary>Outside production only the spec counts, so that a default which the product applies there is a breach.</summary>
+    private static UpdatePolicy UpdatePolicyOf(StoreSnapshot state, ServiceSpec spec) =>
+        state.Cluster is { Spec.Production: true } ? ProductionDefaults.UpdatePolicyOf(state, spec) : spec.Update;
+
+    private static UpdatePolicy RollbackPolicyOf(StoreSnapshot state, ServiceSpec spec) =>
+        state.Cluster is { Spec.Production: true } ? ProductionDefaults.RollbackPolicyOf(state, spec) : spec.Rollback;
 
     public void Check(StoreSnapshot before, ChangeBatch batch, StoreSnapshot state)
     {
@@ -90,7 +100,7 @@ internal sealed class UpdateChecks(SimulationWorld world)
     /// </summary>
     private void CheckWidth(StoreSnapshot before, StoreSnapshot state, ServiceRecord service)
     {
-        int parallelism = PolicyOf(service).Parallelism;
+        int parallelism = PolicyOf(state, service).Parallelism;
         var slots = before.TasksOfService(service.Id).GroupBy(task => task.Slot).ToArray();
         if (parallelism == 0 || !slots.Any(slot => slot.Any(task => Runs(before, task)))) return;
         int open = 0;

@@ -8,6 +8,7 @@ using Cluster.Simulation.Agents;
 using Cluster.Simulation.Faults;
 using Cluster.Simulation.Invariants;
 using Cluster.Simulation.Managers;
+using Cluster.Simulation.Production;
 using Cluster.Simulation.Stacks;
 using Cluster.Simulation.Volumes;
 using Cluster.Simulation.Workload;
@@ -47,6 +48,9 @@ internal sealed class SimulationWorld
 
     /// <summary>A million seeds from this one on run the <see cref="StackScenario"/>.</summary>
     public const ulong FirstStackSeed = 950_000_000_000;
+
+    /// <summary>In a million seeds from this one on, production is switched on and off. Every fourth has the stack with a migration.</summary>
+    public const ulong FirstProductionSeed = 940_000_000_000;
 
     private static readonly ClusterTime Epoch = ClusterTime.FromUtc(new DateTimeOffset(2030, 1, 1, 0, 0, 0, TimeSpan.Zero));
     private static readonly TimeSpan CalmStep = TimeSpan.FromSeconds(2);
@@ -99,6 +103,7 @@ internal sealed class SimulationWorld
         Workload = new WorkloadDriver(this, new Random(Random.Next()));
         _faults = new FaultInjector(this, new Random(Random.Next()));
         if (Scales) Traffic = new SiteTraffic(this, new Random(Random.Next()));
+        if (HasProduction) Production = new ProductionOperator(this, new Random(Random.Next()));
         _kernels = new ControlLoopChecks(this);
         _assignments = new AssignmentChecks(this);
         _convergence = new ConvergenceCheck(this, _assignments);
@@ -108,13 +113,15 @@ internal sealed class SimulationWorld
 
     /// <summary>What its managers can read: in a part of all runs no more than the first release.</summary>
     public int FeatureLevel =>
-        Seed % 4 == 0 && Volumes is null && !HasReleases && !Scales && !HasMigrations && !HasProblemLoop && !HasStackScenario
+        Seed % 4 == 0 && Volumes is null && !HasReleases && !Scales && !HasMigrations && !HasProblemLoop && !HasStackScenario && !HasProduction
             ? FeatureLevels.First
             : FeatureLevels.Supported;
 
     public bool HasReleases => Seed is >= FirstReleaseSeed and < FirstVolumeSeed;
 
-    public bool HasMigrations => Seed is >= FirstMigrationSeed and < FirstMigrationSeed + 1_000_000;
+    public bool HasMigrations => Seed is >= FirstMigrationSeed and < FirstMigrationSeed + 1_000_000 || (HasProduction && Seed % 4 == 3);
+
+    public bool HasProduction => Seed is >= FirstProductionSeed and < FirstProductionSeed + 1_000_000;
 
     public bool HasProblemLoop => Seed is >= FirstProblemSeed and < FirstProblemSeed + 1_000_000;
 
@@ -162,6 +169,9 @@ internal sealed class SimulationWorld
 
     /// <summary>Null but for the seeds from <see cref="FirstStackSeed"/> on.</summary>
     public StackScenario? Stacks { get; }
+
+    /// <summary>Null but for the seeds from <see cref="FirstProductionSeed"/> on.</summary>
+    public ProductionOperator? Production { get; }
 
     public StackChecks StackChecks { get; }
 
@@ -219,6 +229,7 @@ internal sealed class SimulationWorld
         volumeOperator?.Start();
         if (Volumes is not null) new RecoveryFaults(this, new Random(Random.Next())).Start();
         Traffic?.Start();
+        Production?.Start();
         while (Queue.Elapsed < SimulationPlan.LeastTime || HasWorkLeft()
             || _faults.Struck < SimulationPlan.LeastFaults)
             Advance(CalmStep);

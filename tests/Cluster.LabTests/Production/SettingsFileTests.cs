@@ -31,7 +31,7 @@ public sealed class SettingsFileTests(OneNodeLabFixture fixture, ITestOutputHelp
         LabStack stack = new(lab, "settings", ct);
 
         // The health port is open only while the cluster has a route.
-        await stack.RunAsync("service create --name settings --route settings.test,tls=off lab/web:1");
+        await stack.RunAsync("service create --detach --name settings --route settings.test,tls=off lab/web:1");
         string original = await stack.RunAsync(Export);
         await AssertDefaultsAsync();
 

@@ -56,8 +56,12 @@ public static class StackCommands
                     + "add --with-data, or deploy that version again, which runs its migrations");
         Result<StackSpec> spec = new RollbackSpec(transaction, stack, former).Build();
         if (spec.Error is { } error) return error;
-        if (isAutomatic) spec = spec.Value with { Services = [.. spec.Value.Services.Select(one => Exposure.KeptRestrictions.Of(transaction, one))] };
-        return Apply(transaction, spec.Value, prune: true, ids, former.Release?.Commit ?? "", restored: number, withData);
+        StackSpec target = spec.Value;
+        if (isAutomatic) target = target with { Services = [.. target.Services.Select(one => Exposure.KeptRestrictions.Of(transaction, one))] };
+        Result<StackDeployment> applied = Apply(transaction, target, prune: true, ids, former.Release?.Commit ?? "", restored: number, withData);
+        if (!applied.IsOk) return applied;
+        IEnumerable<string> kept = spec.Value.Services.Zip(target.Services, Exposure.KeptRestrictions.Describe).SelectMany(static one => one);
+        return applied.Value with { KeptLimits = [.. kept] };
     }
 
     /// <param name="restored">The revision that a rollback restores, or 0.</param>

@@ -283,6 +283,9 @@ public sealed record StackDeployment(StackRecord Stack, IReadOnlyList<StackChang
     public IReadOnlyList<string> Notes { get; init; } = [];
 
     public IReadOnlyList<Exposure.Opening> Openings { get; init; } = [];
+
+    /// <summary>What an automatic rollback has not restored; see <see cref="Exposure.KeptRestrictions.Describe"/>.</summary>
+    public IReadOnlyList<string> KeptLimits { get; init; } = [];
 }
 
 public readonly record struct StackChange(StackAction Action, StackMember Member, string Name);

@@ -26,6 +26,21 @@ internal static class KeptRestrictions
         };
     }
 
+    /// <summary>Says what does not return to the earlier spec, because one of these limits may be why the site is down.</summary>
+    /// <param name="target">The earlier spec.</param>
+    /// <param name="kept">What <see cref="Of"/> has made of it.</param>
+    public static IEnumerable<string> Describe(ServiceSpec target, ServiceSpec kept)
+    {
+        string[] names =
+        [
+            .. PortOpenings.NamesOf(kept.Ports.Except(target.Ports)),
+            .. kept.Routes.Except(target.Routes).Select(static route => $"route {RouteSyntax.AddressOf(route)}"),
+        ];
+        return names
+            .Distinct(StringComparer.Ordinal)
+            .Select(name => $"service {target.Name}: {name} keeps the limits of the failed update");
+    }
+
     private static IEnumerable<PortSpec> Narrow(PortSpec port, ValueList<PortSpec> failed)
     {
         PortSpec[] successors = [.. failed.Where(other => PortOpenings.NumberOf(other) == PortOpenings.NumberOf(port))];
@@ -74,17 +89,12 @@ internal static class KeptRestrictions
         return [successor is null ? route : WithLimitsOf(route, successor)];
     }
 
-    /// <summary>Keeps what <see cref="Reach"/> does not compare: revoked users, a new condition, and the end of plain HTTP.</summary>
+    /// <summary>Keeps revoked users and the end of plain HTTP. Neither is part of a <see cref="Reach"/>, or each new password would warn.</summary>
     private static RouteSpec WithLimitsOf(RouteSpec route, RouteSpec failed)
     {
         if (!failed.Users.IsEmpty && route.Users.Except(failed.Users, StringComparer.Ordinal).Any())
         {
             route = route with { Users = failed.Users };
-        }
-
-        if (route.Condition.Length == 0)
-        {
-            route = route with { Condition = failed.Condition };
         }
 
         bool wouldServePlain = route.Tls == RouteTls.Optional && failed.Tls == RouteTls.Required;

@@ -52,11 +52,13 @@ public sealed record Opening(string Service, string Change, bool IsNew)
         openings.Select(static one => one.ToString());
 
     /// <summary>Returns the end of the stored message of an automatic rollback, which has no caller to warn.</summary>
-    internal static string Summarize(IReadOnlyList<Opening> openings)
+    /// <param name="kept">See <see cref="KeptRestrictions.Describe"/>.</param>
+    internal static string Summarize(IReadOnlyList<Opening> openings, IEnumerable<string> kept)
     {
-        string named = string.Join("; ", OfRollback(openings.OrderBy(static one => one.IsNew).Take(MaxStored)));
-        string more = openings.Count > MaxStored ? $"; and {openings.Count - MaxStored} more ports and routes" : "";
-        return openings.Count == 0 ? "" : StoredMark + named + more;
+        string[] warnings = [.. OfRollback(openings.OrderBy(static one => one.IsNew)), .. kept];
+        string named = string.Join("; ", warnings.Take(MaxStored));
+        string more = warnings.Length > MaxStored ? $"; and {warnings.Length - MaxStored} more ports and routes" : "";
+        return warnings.Length == 0 ? "" : StoredMark + named + more;
     }
 
     /// <summary>Returns "(it was …)", or null if the clients got through before.</summary>

@@ -23,6 +23,13 @@ internal static class PortOpenings
             select new Opening(service.Name, $"port {NameOf(range)} {alike.Key.Change}", alike.Key.IsNew);
     }
 
+    /// <summary>Returns names such as "port 80-81:80/tcp".</summary>
+    public static IEnumerable<string> NamesOf(IEnumerable<PortSpec> ports) =>
+        ports
+            .GroupBy(static port => port.Protocol)
+            .SelectMany(RangesOf)
+            .Select(static range => $"port {NameOf(range)}");
+
     /// <summary>A port whose number the managers choose is known by its target.</summary>
     public static (PortProtocol, int) NumberOf(PortSpec port) =>
         (port.Protocol, port.PublishedPort > 0 ? port.PublishedPort : -port.TargetPort);

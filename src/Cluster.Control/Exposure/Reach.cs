@@ -17,6 +17,9 @@ internal sealed record Reach
 
     private ValueList<string> Deny { get; init; } = [];
 
+    /// <summary>A rule that a request must match; empty for none. Two rules are compared only as text.</summary>
+    private string Condition { get; init; } = "";
+
     private bool NeedsLogin { get; init; }
 
     private bool IsLoopback { get; init; }
@@ -53,6 +56,7 @@ internal sealed record Reach
             Address = route.Address,
             AllowLists = [.. route.AllowLists()],
             Deny = route.Deny,
+            Condition = route.Condition,
             NeedsLogin = !route.Users.IsEmpty || route.Middlewares.Any(static step => step is BasicAuth or ForwardAuth),
             IsClosed = !route.ReachesTasks(),
         };
@@ -72,6 +76,11 @@ internal sealed record Reach
     public bool Covers(Reach other)
     {
         if (!IsOpen || (NeedsLogin && !other.NeedsLogin))
+        {
+            return false;
+        }
+
+        if (Condition.Length > 0 && Condition != other.Condition)
         {
             return false;
         }
@@ -101,7 +110,8 @@ internal sealed record Reach
         }
 
         string denied = Deny.IsEmpty ? "" : $", except for {string.Join(", ", Deny)}";
-        return text + denied + (NeedsLogin ? ", behind a login" : "");
+        string condition = Condition.Length == 0 ? "" : $", if {Condition}";
+        return text + denied + condition + (NeedsLogin ? ", behind a login" : "");
     }
 
     private bool AdmitsAll(string everybody) =>

@@ -28,10 +28,11 @@ internal static class RouteOpenings
         others.RemoveAll(other => names.Contains(other.Spec.Name));
         Entry[] earlier = TableWith(before);
         Entry[] later = TableWith(after);
+        Entry[] gone = [.. earlier.Except(later)];
         return later
             .Except(earlier)
-            .Concat(earlier.Except(later))
-            .SelectMany(one => Compare(one, Serving(earlier, one.Route), Serving(later, one.Route)))
+            .Concat(gone)
+            .SelectMany(one => Compare(one, Predecessors(one, earlier, gone), Serving(later, one.Route)))
             .Distinct();
 
         Entry[] TableWith(IEnumerable<ServiceSpec> services) =>
@@ -70,6 +71,19 @@ internal static class RouteOpenings
                 yield return new(entry.Service, $"route {changed.Name} {reach.AsChange}{way}{past}", past is null);
             }
         }
+    }
+
+    /// <summary>Returns the routes that took the requests of a route, or else the one whose condition refused them.</summary>
+    private static List<Entry> Predecessors(Entry changed, Entry[] earlier, Entry[] gone)
+    {
+        List<Entry> serving = Serving(earlier, changed.Route);
+        if (serving.Count == 0)
+        {
+            return [.. gone.Where(one => one.Service == changed.Service && one.Route.Replaces(changed.Route))];
+        }
+
+        // These requests meet the conditions, which therefore restrict none of them.
+        return [.. serving.Select(static one => one with { Route = one.Route with { Condition = "" } })];
     }
 
     /// <summary>Returns the routes that take the requests of a route, on some address and over some protocol.</summary>

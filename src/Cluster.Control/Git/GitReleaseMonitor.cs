@@ -219,7 +219,7 @@ public static class GitReleaseMonitor
             {
                 Error =
                     $"{failed.Error}; rolled back to revision {target.Key.Number}"
-                    + Opening.Summarize(restored.Value.Openings),
+                    + Opening.Summarize(restored.Value.Openings, restored.Value.KeptLimits),
                 Content = null,
             },
             Synced = git.Synced is { } synced ? GitDrift.WithPresentFiles(transaction, stack.Name, synced) : null,

@@ -365,12 +365,14 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
         {
             // A port that the service published before may be taken by now, or a secret that it used may have been
             // removed.
-            Result<ServiceSpec> spec = ServiceBinding.Bind(transaction, KeptRestrictions.Of(transaction, previous));
+            ServiceSpec narrowed = KeptRestrictions.Of(transaction, previous);
+            IEnumerable<string> kept = KeptRestrictions.Describe(previous, narrowed);
+            Result<ServiceSpec> spec = ServiceBinding.Bind(transaction, narrowed);
             Result<ServiceRecord> back = spec.Error is { } missing ? missing
                 : ServiceEndpoints.Allocate(
                     transaction,
                     ServiceRevisions.RollBack(
-                            transaction, service, spec.Value, previous: null, DescribeRollback(transaction, service, spec.Value, reason))
+                            transaction, service, spec.Value, previous: null, DescribeRollback(transaction, service, spec.Value, kept, reason))
                         .Because(transaction, cause, cause == UpdateCause.Dependency ? service.Gate!.Dependency : ""),
                     context);
             if (back.IsOk)
@@ -388,10 +390,10 @@ internal sealed partial class Updater(ControlLoopCaches caches) : IControlLoop
     }
 
     /// <summary>Problems and verdicts cut the message at 500 characters, and must still show what opens.</summary>
-    private static string DescribeRollback(StoreView view, ServiceRecord service, ServiceSpec target, string reason)
+    private static string DescribeRollback(StoreView view, ServiceRecord service, ServiceSpec target, IEnumerable<string> kept, string reason)
     {
         const int MaxReasonLength = 250;
-        string opened = Opening.Summarize(Opening.Find(view, [service.Spec], [target]));
+        string opened = Opening.Summarize(Opening.Find(view, [service.Spec], [target]), kept);
         return $"rolled back: {(opened.Length == 0 ? reason : Model.Validation.TextRules.Truncate(reason, MaxReasonLength))}{opened}";
     }
 

@@ -25,6 +25,11 @@ public sealed class KeptRestrictionsTests
         PortSpec port = Assert.Single(web.Spec.Ports);
         Assert.Equal((80, "on all addresses for 10.0.0.2"), (port.TargetPort, port.Restriction?.ToString()));
         Assert.DoesNotContain("becomes public", web.Update!.Message, StringComparison.Ordinal);
+        Assert.EndsWith(
+            "service app_web: port 81:80/tcp keeps the limits of the failed update",
+            web.Update.Message,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -52,6 +57,7 @@ public sealed class KeptRestrictionsTests
         ServiceRecord web = RollBack(KeyOf(before), KeyOf(update));
 
         Assert.Equal(expected, string.Join(' ', web.Spec.Routes.Select(RouteSyntax.Format)));
+        Assert.Equal(expected != before, web.Update!.Message.Contains("keeps the limits", StringComparison.Ordinal));
 
         static string KeyOf(string routes) => $"x-cluster-routes: ['{string.Join("', '", routes.Split(' '))}']";
     }

@@ -99,6 +99,19 @@ public sealed class OpeningTests
         "a.test a.test/api b.test,address=eth1",
         "+route a.test/api becomes public|+route b.test opens on eth1"
     )]
+    [InlineData(
+        "a.test,if=ClientIP(`10.0.0.1`)",
+        "a.test",
+        "route a.test becomes public (it was public, if ClientIP(`10.0.0.1`))"
+    )]
+    [InlineData(
+        "a.test,if=Method(`GET`)",
+        "a.test,if=Method(`PUT`)",
+        "route a.test becomes public, if Method(`PUT`) (it was public, if Method(`GET`))"
+    )]
+    [InlineData("a.test", "a.test,if=Method(`GET`)", "")]
+    [InlineData("a.test a.test/a,if=Method(`GET`)", "a.test", "")]
+    [InlineData("a.test,if=Method(`GET`)", "a.test,timeout=5s,if=Method(`GET`)", "")]
     [InlineData("a.test,redirect=https://b.test", "a.test", "+route a.test becomes public")]
     [InlineData("a.test a.test/admin,address=eth1", "a.test", "")]
     [InlineData("a.test/a a.test/admin,allow=10.0.0.2", "a.test/a", "")]

@@ -164,7 +164,7 @@ internal sealed class NodeRemoveCommand : CliCommand
     private static async Task<string[]> FindReplicatedAsync(DaemonConnection daemon, Node node, CancellationToken ct) =>
     [
         .. from state in await VolumeMoves.ListAsync(daemon, new() { Node = node.Id }, ct) ?? []
-           where state.Volume.Holders.Any(static holder => holder.Copy is not null)
+           where state.Volume.ToModel().CompleteReplicas().Any()
            select state.Volume.Name,
     ];
 }

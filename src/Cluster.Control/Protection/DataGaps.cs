@@ -54,8 +54,7 @@ internal static class DataGaps
 
     /// <summary>A replica that falls behind is a problem.</summary>
     private static IEnumerable<NodeRecord> ReplicasOf(StoreView view, VolumeRecord? volume) =>
-        from holder in volume is { HasCopies: true } ? volume.Holders : []
-        where holder is { IsLeaving: false, Copy: not null }
+        from holder in volume?.CompleteReplicas() ?? []
         let node = view.GetNode(holder.NodeId)
         where node is not null
         select node;

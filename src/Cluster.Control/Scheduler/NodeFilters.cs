@@ -224,7 +224,7 @@ internal sealed class NodeFilters
         }
         else if (Data.FindElsewhere(node.Id) is { } data)
         {
-            bool hasReplica = view.Volumes.Any(one => one.Name == data.Volume && one.NodeName == data.Node && one.IsLeased);
+            bool hasReplica = view.Volumes.Any(one => one.Name == data.Volume && one.NodeName == data.Node && one.CompleteReplicas().Any());
             yield return FilterReasons.OfData(data.Volume, data.Node, ServiceName, Data.Problem.Length > 0, hasReplica);
         }
 

@@ -133,6 +133,10 @@ public sealed record VolumeRecord
     /// </summary>
     public bool IsLeased => HasCopies && Holders.Any(static holder => !holder.IsLeaving);
 
+    /// <summary>The holders to which the volume could fail over: they have a complete copy, and keep it.</summary>
+    public IEnumerable<VolumeHolder> CompleteReplicas() =>
+        HasCopies ? Holders.Where(static holder => holder is { IsLeaving: false, Copy: not null }) : [];
+
     /// <summary>
     /// Whether the home has deleted the volume, so that its name is free, and only holders have work left.
     /// </summary>

@@ -295,14 +295,20 @@ public sealed class NodeCommandTests : IAsyncLifetime
             result.Error);
     }
 
-    [Fact]
-    public async Task Advises_no_restore_for_a_replicated_volume_of_a_removed_node()
+    [Theory]
+    [InlineData(true, false, true)]
+    [InlineData(true, true, false)]
+    [InlineData(false, false, false)]
+    public async Task Advises_a_restore_unless_a_removed_node_leaves_a_complete_replica(bool hasCopy, bool isLeaving, bool failsOver)
     {
+        const string Failover = "volume data has a replica: 'cluster volume inspect data' shows its failover\n";
+        VolumeHolder replica = new() { NodeId = Records.M1, Copy = hasCopy ? new() { Stamp = new() { Epoch = 1 } } : null, Leaving = isLeaving };
+        ManagedVolume volume = new() { Id = Records.M1, Name = "data", NodeId = Records.W1, Policy = new() { Copies = 2 }, Holders = { replica } };
         _daemon.Control.Claims.Add(Records.Claim("db", "data"));
-        _daemon.Control.VolumeStates.Enqueue(new() { Volume = new() { Name = "data", Holders = { new VolumeHolder { Copy = new() } } } });
+        _daemon.Control.VolumeStates.Enqueue(new() { Volume = volume });
         CliResult result = await _daemon.RunAsync("node", "rm", "w1");
-        Assert.StartsWith("volume data has a replica: 'cluster volume inspect data' shows its failover\n", result.Error, StringComparison.Ordinal);
-        Assert.DoesNotContain("--release-volumes", result.Error, StringComparison.Ordinal);
+        Assert.Equal(failsOver, result.Error.StartsWith(Failover, StringComparison.Ordinal));
+        Assert.Equal(!failsOver, result.Error.Contains("cluster volume backup restore", StringComparison.Ordinal));
     }
 
     [Fact]

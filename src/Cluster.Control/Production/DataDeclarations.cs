@@ -64,11 +64,5 @@ public static class DataDeclarations
     private static bool IsSame(Mount known, Mount mount) =>
         known.Target == mount.Target && (known.Source == mount.Source || ImportedMounts.IsImported(known));
 
-    private static bool IsUndeclared(Mount mount) =>
-        mount.AsBind() switch
-        {
-            { ReadOnly: true } or { Data: not DataUse.Unspecified } => false,
-            { Type: MountType.Volume } volume => volume.Storage is not { FileSystem: "tmpfs" },
-            var other => other.IsDataPath(),
-        };
+    private static bool IsUndeclared(Mount mount) => mount.Data == DataUse.Unspecified && mount.MayHoldData();
 }

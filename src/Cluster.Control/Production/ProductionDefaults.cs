@@ -93,17 +93,9 @@ public static class ProductionDefaults
         bool holdsPorts =
             service.Network == NetworkMode.Host || service.Ports.Any(static port => port.Mode == PublishMode.Host);
         bool holdsDevices = !service.Resources.Generic.IsEmpty || !service.Container.Privileges.Devices.IsEmpty;
-        return !holdsPorts && !holdsDevices && !service.Container.Mounts.Any(MayHoldData);
+        bool holdsData = service.Container.Mounts.Any(static one => one.Type == MountType.Cluster || one.MayHoldData());
+        return !holdsPorts && !holdsDevices && !holdsData;
     }
-
-    private static bool MayHoldData(Mount mount) =>
-        mount.AsBind() switch
-        {
-            { Type: MountType.Cluster } => true,
-            { ReadOnly: true } or { Data: DataUse.Scratch } => false,
-            { Type: MountType.Volume } volume => volume.Storage is not { FileSystem: "tmpfs" },
-            var other => other.IsDataPath(),
-        };
 
     /// <summary>A rollback would run the previous migration again, and start-first two at once.</summary>
     private static bool RunsToCompletion(StoreView view, ServiceSpec service)

@@ -76,6 +76,15 @@ public static class MountData
     public static bool IsDataPath(this Mount mount) =>
         mount.MayBeDataPath() && (mount.Data != DataUse.Unspecified || !HostPaths.IsSystem(mount.AsBind().Source));
 
+    /// <summary>Whether tasks can write files there that are meant to last: in a volume on disk, or in a bind mount with data.</summary>
+    public static bool MayHoldData(this Mount mount) =>
+        mount.AsBind() switch
+        {
+            { ReadOnly: true } or { Data: DataUse.Scratch } => false,
+            { Type: MountType.Volume } volume => volume.Storage is not { FileSystem: "tmpfs" },
+            var other => other.IsDataPath(),
+        };
+
     /// <summary>Also true for a source that is only named like a socket. Its node knows whether it has files instead.</summary>
     public static bool MayBeDataPath(this Mount mount) =>
         mount.AsBind() switch

@@ -1,7 +1,6 @@
 using Cluster.Backups.Drills;
 using Cluster.Backups.Scheduling;
 using Cluster.Model.Objects;
-using Cluster.Model.States;
 
 namespace Cluster.Cli.Backups.Scheduling;
 
@@ -12,7 +11,7 @@ internal sealed record BackupStatus(ServiceRecord Job, LeftOutData LeftOut)
 {
     public JobRun? LastRun => Job.Job?.Present;
 
-    public JobRun? LastSuccess => Job.Job?.Runs.LastOrDefault(static run => run.State == JobRunState.Completed);
+    public JobRun? LastSuccess => Job.Job?.LastSuccess();
 
     /// <summary>Why backups fail or wait. Empty if they do not.</summary>
     public string Problem { get; init; } = "";

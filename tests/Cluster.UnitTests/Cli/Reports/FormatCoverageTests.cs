@@ -1,6 +1,5 @@
 using System.CommandLine;
-using Cluster.Cli.CommandLine;
-using Cluster.Client.CommandLine;
+using Cluster.UnitTests.Cli.Fakes;
 using Xunit;
 
 namespace Cluster.UnitTests.Cli.Reports;
@@ -56,13 +55,10 @@ public sealed class FormatCoverageTests
         "help",
     ];
 
-    private readonly (string Path, Command Command)[] _commands;
-
-    public FormatCoverageTests()
-    {
-        CliContext context = new() { RawOutput = TextWriter.Null, RawError = TextWriter.Null };
-        _commands = [.. RunnableBelow(CliRoot.Create(context), "")];
-    }
+    private readonly (string Path, Command Command)[] _commands =
+    [
+        .. new CommandTree().All.Where(static one => one.Command.Subcommands.Count == 0),
+    ];
 
     [Fact]
     public void Every_command_has_a_format_or_reports_nothing()
@@ -93,14 +89,4 @@ public sealed class FormatCoverageTests
         verbs.Split(' ').Select(verb => $"{noun} {verb}");
 
     private static IEnumerable<string> OfContainers(string verbs) => verbs.Split(' ').Concat(Verbs("container", verbs));
-
-    /// <summary>Hidden commands are run only by the product itself.</summary>
-    private static IEnumerable<(string Path, Command Command)> RunnableBelow(Command parent, string prefix) =>
-        parent
-            .Subcommands.Where(static command => !command.Hidden)
-            .SelectMany(command =>
-                command.Subcommands.Count > 0
-                    ? RunnableBelow(command, $"{prefix}{command.Name} ")
-                    : [(prefix + command.Name, command)]
-            );
 }

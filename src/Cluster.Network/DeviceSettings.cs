@@ -36,8 +36,8 @@ internal static class DeviceSettings
 
     public static void Set(string device, string name, string value) => Write($"/proc/sys/net/ipv4/conf/{device}/{name}", value);
 
-    /// <summary>Whether the kernel has IPv6, which can be disabled at boot.</summary>
-    public static bool HasIpv6 => Directory.Exists(Ipv6);
+    /// <summary>Whether the kernel has IPv6, which can be disabled at boot. Its module can be loaded later, but never unloaded.</summary>
+    public static bool HasIpv6 => field = field || Directory.Exists(Ipv6);
 
     /// <summary>Does nothing if the kernel has no IPv6.</summary>
     /// <param name="device">A device, or <c>default</c> for devices created from now on.</param>

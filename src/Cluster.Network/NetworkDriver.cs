@@ -337,7 +337,10 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
         {
             RestoreForwarding();
             ApplyPrivatePorts();
-            if (RoutingMesh.Read(_table, _bridge.Addresses(), _guards.Current) is { } state)
+
+            // Reading the tasks' addresses lists all devices of the node.
+            bool hasMesh = _table.Networks.Any(static network => network.IsIngress);
+            if (hasMesh && RoutingMesh.Read(_table, _bridge.Addresses(), _guards.Current) is { } state)
             {
                 if (EncryptsTraffic) GuardTunnels(); // also if that failed when the table arrived
                 if (FindUnderlay() is { } underlay) _mesh.Apply(state, underlay, _bridge.Ensure(), _interfaces);

@@ -70,6 +70,8 @@ internal static class RouteMessages
     public static byte[] FindLink(uint sequence, string name) =>
         AskForLinks(sequence, NetlinkFlags.Acknowledge).Text(NetlinkAttribute.LinkName, name).Build();
 
+    public static byte[] FindLink(uint sequence, int index) => AskForLinks(sequence, NetlinkFlags.Acknowledge, index).Build();
+
     /// <summary>
     /// Link-local addresses get link scope, so that the kernel does not use them for other routes. IPv6 addresses skip
     /// duplicate address detection, because the allocator knows that they are unique.
@@ -150,7 +152,7 @@ internal static class RouteMessages
     private static NetlinkWriter WithMtu(NetlinkWriter writer, int mtu) => mtu > 0 ? writer.Number(NetlinkAttribute.LinkMtu, mtu) : writer;
 
     /// <summary>Omits the traffic statistics, which would be most of the response.</summary>
-    private static NetlinkWriter AskForLinks(uint sequence, NetlinkFlags flags) =>
-        new NetlinkWriter(NetlinkType.GetLink, NetlinkFlags.Request | flags, sequence).LinkHeader()
+    private static NetlinkWriter AskForLinks(uint sequence, NetlinkFlags flags, int index = 0) =>
+        new NetlinkWriter(NetlinkType.GetLink, NetlinkFlags.Request | flags, sequence).LinkHeader(index)
             .Number(NetlinkAttribute.LinkFilter, WithoutStatistics);
 }

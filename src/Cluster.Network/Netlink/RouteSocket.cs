@@ -136,11 +136,15 @@ internal sealed class RouteSocket() : NetlinkSocket(NetlinkProtocol.Route)
 
     public IReadOnlyList<Link> Links() => List("list devices", RouteMessages.ListLinks(NextSequence()), NetlinkType.NewLink, Link.Parse);
 
-    public Link? FindLink(string name)
+    public Link? FindLink(string name) => AskForLink($"find the device {name}", RouteMessages.FindLink(NextSequence(), name));
+
+    public Link? FindLink(int index) => AskForLink("find a device by its index", RouteMessages.FindLink(NextSequence(), index));
+
+    private Link? AskForLink(string operation, byte[] request)
     {
         try
         {
-            return List($"find the device {name}", RouteMessages.FindLink(NextSequence(), name), NetlinkType.NewLink, Link.Parse).Single();
+            return List(operation, request, NetlinkType.NewLink, Link.Parse).Single();
         }
         catch (NetlinkException e) when (e.Error == NetlinkException.NoSuchDevice)
         {

@@ -160,6 +160,6 @@ internal sealed record Underlay(IPAddress Address, int Port, int Mtu)
     public static Link? DeviceOf(IPAddress address, RouteSocket routes)
     {
         int index = routes.AddressesOfDevices().FirstOrDefault(known => known.Address.Equals(address)).Index;
-        return routes.Links().FirstOrDefault(link => link.Index == index);
+        return index == 0 ? null : routes.FindLink(index);
     }
 }

@@ -16,7 +16,7 @@ internal sealed class DrainLoop : IControlLoop
     /// </summary>
     private readonly SortedDictionary<SlotKey, (ClusterTime Since, ClusterTime Due)> _waiting = [];
 
-    /// <summary>The slots that wait for the limit on unavailable members, or for their next node to pull the image.</summary>
+    /// <summary>The slots that wait for the limit on unavailable members or may have to, or for their next node to pull the image.</summary>
     private readonly SortedSet<SlotKey> _held = [];
 
     public void OnEvent(Change change, WorkQueue queue)
@@ -78,7 +78,8 @@ internal sealed class DrainLoop : IControlLoop
                 _waiting[slot] = (_waiting.TryGetValue(slot, out (ClusterTime Since, ClusterTime) known) ? known.Since : context.Now, due);
             else
                 _waiting.Remove(slot);
-            if (DrainPulls.Review(slot, context)) _held.Add(slot);
+            bool isWaitingMember = _waiting.ContainsKey(slot) && transaction.GetService(slot.ServiceId)!.Spec.HasMembers();
+            if (DrainPulls.Review(slot, context) || isWaitingMember) _held.Add(slot);
 
             // Dequeue afterwards, so that the loop's own writes do not enqueue the slot again.
             queue.Slots.Remove(slot);

@@ -119,5 +119,6 @@ internal sealed record KeptSeed(ulong Seed, string Found)
         new(1000000001316, "a manager that was rolled back with its disk started on a volume that had moved to a running node"),
         new(1000000001464, "a volume that had failed to seal was not followed when its machine rejoined under another name"),
         new(1000000001531, "the check took a stale volume for the chosen one when a claim on its node named a newer generation"),
+        new(940000000188, "a member's prepared replacement was not cancelled when another member stopped during the drain"),
     ];
 }

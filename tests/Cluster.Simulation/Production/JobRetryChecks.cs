@@ -15,7 +15,7 @@ namespace Cluster.Simulation.Production;
 /// </summary>
 internal sealed class JobRetryChecks(SimulationWorld world)
 {
-    private const int MostRetries = 3;
+    private const int MaxRetries = 3;
 
     /// <summary>For each task that is a retry, which one it is.</summary>
     private readonly Dictionary<TaskId, int> _retries = [];
@@ -61,7 +61,7 @@ internal sealed class JobRetryChecks(SimulationWorld world)
             .FirstOrDefault(task => before.GetTask(task.Id) is null);
         if (retry is null)
         {
-            if (retries == MostRetries)
+            if (retries == MaxRetries)
             {
                 world.Counts.Add("production: job fails at its limit");
             }
@@ -70,7 +70,7 @@ internal sealed class JobRetryChecks(SimulationWorld world)
         }
 
         BreachException.Require(
-            retries < MostRetries,
+            retries < MaxRetries,
             Breach.JobTwice,
             $"v{state.Version}: {Short.Of(state, failed)} is retried again after {retries} retries"
         );

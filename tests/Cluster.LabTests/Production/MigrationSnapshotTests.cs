@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Production;
 
 /// <summary>A migration deletes a file and overwrites another, and the user has not asked for a snapshot.</summary>
-[Collection(ProductionLabCollection.Name)]
+[Collection(ProductionLab.Name)]
 public sealed class MigrationSnapshotTests(OneNodeLabFixture fixture, ITestOutputHelper output)
 {
     private const string Volume = "notes_files";

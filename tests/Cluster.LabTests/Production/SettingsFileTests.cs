@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Production;
 
 /// <summary>An exported file is edited in two sections, which the managers store apart: the cluster's and the routes'.</summary>
-[Collection(ProductionLabCollection.Name)]
+[Collection(ProductionLab.Name)]
 public sealed class SettingsFileTests(OneNodeLabFixture fixture, ITestOutputHelper output)
 {
     private const string Export = "node settings export";

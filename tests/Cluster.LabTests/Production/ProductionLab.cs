@@ -5,7 +5,7 @@ namespace Cluster.LabTests.Production;
 
 /// <summary>Tests that change the defaults of the whole cluster. Each puts the earlier settings back.</summary>
 [CollectionDefinition(Name)]
-public sealed class ProductionLabCollection : ICollectionFixture<OneNodeLabFixture>
+public sealed class ProductionLab : ICollectionFixture<OneNodeLabFixture>
 {
     public const string Name = "production lab";
 }

@@ -92,9 +92,7 @@ internal sealed class RunFlags : SpecFlags
     public StandaloneSpec Read(string name, string image, IEnumerable<string> command, ParseResult flags)
     {
         ContainerSpec given = new() { Image = image, Args = command.ToValueList() };
-        ServiceSpec shared = Apply(new ServiceSpec { Name = name, Container = given }, flags);
-        if (flags.GetValue<string>("--entrypoint") is not null && shared.Container.Command.IsEmpty)
-            throw new CliException("--entrypoint '' clears the image's entrypoint: give a command after the image");
+        ServiceSpec shared = WithoutEntrypoint(Apply(new ServiceSpec { Name = name, Container = given }, flags), flags);
         Privileges privileges = shared.Container.Privileges;
         Mount[] volumes = [.. (flags.GetValue(_volumes) ?? []).Select(static text => WithFullPath(VolumeSyntax.Parse(text).OrFail()))];
         (NetworkMode mode, ValueList<NetworkAttachment> networks, string owner) = Networks(flags);
@@ -134,6 +132,18 @@ internal sealed class RunFlags : SpecFlags
             RestartAttempts = attempts,
             IsRemovedAtEnd = flags.GetValue(_remove),
         };
+    }
+
+    /// <summary>
+    /// An empty <c>--entrypoint</c> clears the image's entrypoint, so only the words after the image are run.
+    /// </summary>
+    private static ServiceSpec WithoutEntrypoint(ServiceSpec spec, ParseResult flags)
+    {
+        ContainerSpec container = spec.Container;
+        if (flags.GetValue<string>("--entrypoint") is null || !container.Command.IsEmpty) return spec;
+        return container.Args.IsEmpty
+            ? throw new CliException("--entrypoint '' clears the image's entrypoint: give a command after the image")
+            : spec with { Container = container with { Command = container.Args, Args = [] } };
     }
 
     private static long Cpus(string text) => CpuCount.Parse(text).OrFail();

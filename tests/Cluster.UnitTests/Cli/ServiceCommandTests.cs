@@ -19,24 +19,14 @@ public sealed class ServiceCommandTests : IAsyncLifetime
     public async Task DisposeAsync() => await _daemon.DisposeAsync();
 
     [Fact]
-    public async Task An_empty_entrypoint_clears_that_of_the_image_at_creation_and_restores_it_in_an_update()
+    public async Task Says_that_an_empty_entrypoint_leaves_that_of_the_image()
     {
+        const string Note = "note: with --entrypoint '', the image's entrypoint runs";
         CliResult created = await _daemon.RunAsync("service", "create", "-d", "--name", "web", "--entrypoint", "", "lab/web:1", "sleep", "1");
-        Assert.Equal((0, ""), (created.ExitCode, created.Error));
-        Assert.Equal(["sleep", "1"], _daemon.Control.Services[0].Spec.Container.Command);
-        Assert.Empty(_daemon.Control.Services[0].Spec.Container.Args);
-
-        CliResult updated = await _daemon.RunAsync("service", "update", "-d", "--entrypoint", "", "web");
-        Assert.Contains("note: with --entrypoint '', the image's entrypoint runs", updated.Error, StringComparison.Ordinal);
+        CliResult updated = await _daemon.RunAsync("service", "update", "-d", "--entrypoint", "", "--args", "sleep 2", "web");
+        Assert.All([created, updated], static result => Assert.StartsWith(Note, result.Error, StringComparison.Ordinal));
         Assert.Empty(_daemon.Control.Services[0].Spec.Container.Command);
-    }
-
-    [Fact]
-    public async Task Says_that_an_empty_entrypoint_without_a_command_clears_nothing()
-    {
-        CliResult result = await _daemon.RunAsync("service", "create", "-d", "--entrypoint", "", "lab/web:1");
-        Assert.Equal(0, result.ExitCode);
-        Assert.Contains("note: with --entrypoint '', the image's entrypoint runs", result.Error, StringComparison.Ordinal);
+        Assert.Equal(["sleep", "2"], _daemon.Control.Services[0].Spec.Container.Args);
     }
 
     [Fact]

@@ -43,12 +43,14 @@ internal sealed class ProcessFlags : SpecFlags
 
     public override ServiceSpec Apply(ServiceSpec spec, ParseResult flags)
     {
-        ContainerSpec container = WithCommand(spec.Container, flags);
+        ContainerSpec container = spec.Container;
         return spec with
         {
             Container = container with
             {
                 Env = _env.Apply(flags, container.Env, ReadEnvironment(flags), NameOf, static (variable, name) => NameOf(variable) == NameOf(name)),
+                Command = ValueOr(flags, _entrypoint, container.Command, Words),
+                Args = _args is null ? container.Args : ValueOr(flags, _args, container.Args, Words),
                 User = TextOr(flags, _user, container.User),
                 Groups = _groups.Apply(flags, container.Groups),
                 WorkingDirectory = TextOr(flags, _workdir, container.WorkingDirectory),
@@ -62,26 +64,11 @@ internal sealed class ProcessFlags : SpecFlags
         };
     }
 
+    /// <summary>As in Swarm, an empty entrypoint only removes the service's own.</summary>
     public override IEnumerable<string> NotesOn(ServiceSpec spec, ParseResult flags) =>
-        HasEmptyEntrypoint(flags) && WithCommand(spec.Container, flags).Command.IsEmpty
+        flags.GetValue(_entrypoint) is { } text && Words(text).IsEmpty
             ? ["with --entrypoint '', the image's entrypoint runs; to run without it, give the program as --entrypoint"]
             : [];
-
-    /// <summary>
-    /// At creation, an empty entrypoint clears the image's, so the words after the image become the program. In an
-    /// update, it removes the service's own entrypoint, as in Swarm.
-    /// </summary>
-    private ContainerSpec WithCommand(ContainerSpec container, ParseResult flags)
-    {
-        if (!IsUpdate && HasEmptyEntrypoint(flags)) return container with { Command = container.Args, Args = [] };
-        return container with
-        {
-            Command = ValueOr(flags, _entrypoint, container.Command, Words),
-            Args = _args is null ? container.Args : ValueOr(flags, _args, container.Args, Words),
-        };
-    }
-
-    private bool HasEmptyEntrypoint(ParseResult flags) => IsGiven(flags, _entrypoint) && Words(flags.GetValue(_entrypoint) ?? "").IsEmpty;
 
     private static ValueList<string> Words(string text) => ShellWords.Split(text).OrFail();
 

@@ -5,7 +5,8 @@ namespace Cluster.Control.Exposure;
 
 /// <summary>
 /// Keeps an automatic rollback in a production cluster from reopening what the failed update has narrowed, because nobody
-/// is there to read a warning. Ports and routes that the update has removed do come back.
+/// is there to read a warning. The update's list stays whole, with any client that it adds: the two lists may have none in
+/// common, and an empty one would admit all. Ports and routes that the update has removed do come back.
 /// </summary>
 internal static class KeptRestrictions
 {
@@ -38,7 +39,7 @@ internal static class KeptRestrictions
         ];
         return names
             .Distinct(StringComparer.Ordinal)
-            .Select(name => $"service {target.Name}: {name} keeps the limits of the failed update");
+            .Select(name => $"service {target.Name}: {name} kept the limits of the failed update");
     }
 
     private static IEnumerable<PortSpec> Narrow(PortSpec port, ValueList<PortSpec> failed)

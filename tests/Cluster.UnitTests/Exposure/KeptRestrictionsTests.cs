@@ -26,7 +26,7 @@ public sealed class KeptRestrictionsTests
         Assert.Equal((80, "on all addresses for 10.0.0.2"), (port.TargetPort, port.Restriction?.ToString()));
         Assert.DoesNotContain("becomes public", web.Update!.Message, StringComparison.Ordinal);
         Assert.EndsWith(
-            "service app_web: port 81:80/tcp keeps the limits of the failed update",
+            "service app_web: port 81:80/tcp kept the limits of the failed update",
             web.Update.Message,
             StringComparison.Ordinal
         );
@@ -43,6 +43,7 @@ public sealed class KeptRestrictionsTests
     [InlineData("a.test,allow=10.0.0.0/8", "a.test,allow=10.0.0.2", "a.test,allow=10.0.0.2")]
     [InlineData("a.test,allow=10.0.0.2", "a.test," + Login, "a.test," + Login + ",allow=10.0.0.2")]
     [InlineData("a.test,allow=10.0.0.2", "a.test,allow=10.0.0.0/8", "a.test,allow=10.0.0.2")]
+    [InlineData("a.test,allow=10.0.0.2", "a.test,allow=10.0.0.3", "a.test,allow=10.0.0.3")]
     [InlineData("a.test," + Login + "," + OtherLogin, "a.test," + Login, "a.test," + Login)]
     [InlineData("a.test," + OtherLogin, "a.test," + Login, "a.test," + Login)]
     [InlineData("a.test," + Login, "a.test," + Login + "," + OtherLogin, "a.test," + Login)]
@@ -57,7 +58,7 @@ public sealed class KeptRestrictionsTests
         ServiceRecord web = RollBack(KeyOf(before), KeyOf(update));
 
         Assert.Equal(expected, string.Join(' ', web.Spec.Routes.Select(RouteSyntax.Format)));
-        Assert.Equal(expected != before, web.Update!.Message.Contains("keeps the limits", StringComparison.Ordinal));
+        Assert.Equal(expected != before, web.Update!.Message.Contains("kept the limits", StringComparison.Ordinal));
 
         static string KeyOf(string routes) => $"x-cluster-routes: ['{string.Join("', '", routes.Split(' '))}']";
     }

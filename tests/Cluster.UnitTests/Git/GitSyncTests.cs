@@ -144,7 +144,7 @@ public sealed class GitSyncTests
         ServiceSpec web = _scene.State.FindServiceByName("app_web")!.Spec;
         Assert.Equal(("web:1", narrowed), (web.Container.Image, Assert.Single(web.Ports)));
         Assert.EndsWith(
-            "keeps the limits of the failed update",
+            "kept the limits of the failed update",
             _scene.State.FindStackByName("app")!.Git!.Attempt!.Error,
             StringComparison.Ordinal
         );

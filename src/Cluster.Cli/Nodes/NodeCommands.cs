@@ -141,6 +141,7 @@ internal sealed class NodeRemoveCommand : CliCommand
             Node node = (await daemon.CallAsync(() => daemon.Control.GetNodeAsync(new GetNodeRequest { Node = name }, daemon.Soon(ct)))).Node;
             IReadOnlyList<VolumeClaim> kept = await WaitingServices.ListAsync(daemon, new ListVolumeClaimsRequest { Node = node.Id }, ct);
             string[] replicated = kept.Count == 0 ? [] : await FindReplicatedAsync(daemon, node, ct);
+            VolumeClaim[] failingOver = [.. kept.Where(claim => replicated.Contains(claim.Volume)).DistinctBy(static claim => claim.Volume)];
             kept = [.. kept.Where(claim => !replicated.Contains(claim.Volume))];
             string? labels = LostLabels.AtRemoval(node, [.. await daemon.ListNodesAsync(ct)]);
             await daemon.ChangeAsync(
@@ -149,8 +150,8 @@ internal sealed class NodeRemoveCommand : CliCommand
                 ct);
             await Output.WriteLineAsync(name);
             await Output.FlushAsync(ct);
-            foreach (string volume in replicated)
-                await Context.Error.WriteLineAsync($"volume {volume} has a replica: 'cluster volume inspect {volume}' shows its failover");
+            foreach (VolumeClaim claim in failingOver)
+                await Context.Error.WriteLineAsync($"volume {claim.Volume} has a replica: 'cluster explain {claim.Service}' shows if it fails over");
             await WaitingServices.TellAsync(
                 Context, kept, $"stays on the disk of {node.Spec.Name}: its tasks wait until the machine rejoins as {node.Spec.Name}",
                 isRemoved: true);

@@ -127,12 +127,22 @@ internal sealed class VolumeInspectCommand : VolumeCommand
             List<VolumeNode> nodes = await ListNodesAsync(flags, daemon, name, withSize: true, ct);
             VolumeNode node = nodes.Find(one => one.IsHere && one.Find(name) is not null)
                 ?? VolumeNode.ChooseFor(name, nodes, $"volume {name}", one => one.Find(name) is not null)
-                ?? throw VolumeNode.NoVolume(nodes, name);
+                ?? throw await DescribeMissingAsync(daemon, nodes, name, ct);
             ManagedVolumeState? state = (await VolumeNode.StatesAsync([node], ct)).GetValueOrDefault((node.Found.NodeId, name));
             wanted.Add(Describe(node, node.Find(name)!, state));
         }
 
         await InspectFormat.WriteAsync(Output, flags.GetValue(_format), [.. wanted]);
+    }
+
+    /// <summary>After its primary was removed, no node lists a volume until it has failed over.</summary>
+    private static async Task<CliException> DescribeMissingAsync(DaemonConnection daemon, List<VolumeNode> nodes, string name, CancellationToken ct)
+    {
+        IReadOnlyList<ManagedVolumeState>? states = nodes.Count > 1 ? await VolumeMoves.ListAsync(daemon, new() { Name = name }, ct) : null;
+        if (states is not [var state, ..]) return VolumeNode.NoVolume(nodes, name);
+        string progress = state.Progress.Length > 0 ? state.Progress : state.Copies;
+        string detail = progress.Length > 0 ? $": it {progress}" : "";
+        return new CliException($"volume {name} is not available on its primary, {state.Volume.NodeName}{detail}");
     }
 
     private static JsonObject Describe(VolumeNode node, Volume volume, ManagedVolumeState? state)

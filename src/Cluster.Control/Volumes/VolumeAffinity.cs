@@ -38,6 +38,9 @@ internal sealed class VolumeAffinity
 
     private bool IsNodeGone { get; init; }
 
+    /// <summary>Whether another node has a complete replica of one of the volumes.</summary>
+    private bool HasReplica { get; init; }
+
     /// <summary>The user of a one-off task must not be advised to release the data of its service.</summary>
     private bool IsOfOneOffTask { get; init; }
 
@@ -168,6 +171,7 @@ internal sealed class VolumeAffinity
             {
                 Move = places.Select(place => Volumes.VolumeTexts.OfWaiting(view, place.NodeId, place.Volume))
                     .FirstOrDefault(static text => text is not null),
+                HasReplica = places.Any(place => view.FindVolume(place.NodeId, place.Volume)?.CompleteReplicas().Any() == true),
                 IsNodeGone = nodes.Any(node => !view.GetNode(node).IsMember()),
                 Problem = own.Select(claim => VolumeProblems.Of(view, claim)).FirstOrDefault(static text => text.Length > 0) ?? "",
             };
@@ -294,6 +298,7 @@ internal sealed class VolumeAffinity
                     $"'cluster node update --availability active {name}' resumes it there"),
         };
         bool mayBeLost = node is not { Status: { State: NodeState.Ready, HasLeft: false } };
+        if (mayBeLost && HasReplica) wayBack += $", 'cluster explain {service}' shows what keeps it from the replica's node";
         if (mayBeLost) wayBack += $", {SuggestRestore(there.FirstOrDefault("VOLUME"))}";
         return $"no suitable node ({name} {state}, and has its data in {volumes}); {wayBack}, {release}";
     }

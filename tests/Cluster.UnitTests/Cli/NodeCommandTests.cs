@@ -301,7 +301,7 @@ public sealed class NodeCommandTests : IAsyncLifetime
     [InlineData(false, false, false)]
     public async Task Advises_a_restore_unless_a_removed_node_leaves_a_complete_replica(bool hasCopy, bool isLeaving, bool failsOver)
     {
-        const string Failover = "volume data has a replica: 'cluster volume inspect data' shows its failover\n";
+        const string Failover = "volume data has a replica: 'cluster explain db' shows if it fails over\n";
         VolumeHolder replica = new() { NodeId = Records.M1, Copy = hasCopy ? new() { Stamp = new() { Epoch = 1 } } : null, Leaving = isLeaving };
         ManagedVolume volume = new() { Id = Records.M1, Name = "data", NodeId = Records.W1, Policy = new() { Copies = 2 }, Holders = { replica } };
         _daemon.Control.Claims.Add(Records.Claim("db", "data"));

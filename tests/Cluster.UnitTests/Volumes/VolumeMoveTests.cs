@@ -146,6 +146,18 @@ public sealed class VolumeMoveTests
     }
 
     [Fact]
+    public void A_task_whose_constraints_exclude_the_replica_points_to_it_before_offering_to_give_up_data()
+    {
+        ServiceId db = AddCopied(2);
+        _scene.Update(db, static spec => spec with { Placement = new() { Constraints = ["node.hostname==a"] } });
+        _scene.SetState(_a, NodeState.Down);
+        Run(120);
+        Assert.Matches(
+            "'cluster explain db' shows what keeps it from the replica's node, .*--release-volumes.*cannot fail over from a",
+            Assert.Single(_scene.CurrentOf(db)).Status.Error);
+    }
+
+    [Fact]
     public void A_failover_waits_for_the_lease_also_with_a_new_leader_and_takes_the_newest_copy()
     {
         ServiceId db = AddCopied(3);

@@ -38,8 +38,8 @@ public static class TemplateJson
     {
         JsonObject json = new() { ["Image"] = container.Image };
         Map(json, "Labels", container.Labels);
-        List(json, "Command", container.Command);
-        List(json, "Args", container.Args);
+        List(json, "Command", container.GivenEntrypoint());
+        List(json, "Args", container.GivenArgs());
         Text(json, "Hostname", container.Hostname);
         List(json, "Env", container.Env);
         Text(json, "Dir", container.WorkingDirectory);

@@ -140,10 +140,11 @@ internal sealed class RunFlags : SpecFlags
     private static ServiceSpec WithoutEntrypoint(ServiceSpec spec, ParseResult flags)
     {
         ContainerSpec container = spec.Container;
-        if (flags.GetValue<string>("--entrypoint") is null || !container.Command.IsEmpty) return spec;
-        return container.Args.IsEmpty
+        if (flags.GetValue<string>("--entrypoint") is not null && container.Command.IsEmpty)
+            container = container.WithProgram(ContainerProgram.NoEntrypoint, container.Args);
+        return container.LacksProgram()
             ? throw new CliException("--entrypoint '' clears the image's entrypoint: give a command after the image")
-            : spec with { Container = container with { Command = container.Args, Args = [] } };
+            : spec with { Container = container.AsRun() };
     }
 
     private static long Cpus(string text) => CpuCount.Parse(text).OrFail();

@@ -12,8 +12,8 @@ internal sealed class ServiceWriter(ExportedNames names, IReadOnlySet<string> se
         ContainerSpec container = service.Container;
         MapWriter map = new MapWriter()
             .Text("image", container.Image)
-            .Texts("entrypoint", container.Command)
-            .Texts("command", container.Args)
+            .Texts("entrypoint", container.GivenEntrypoint())
+            .Texts("command", container.GivenArgs())
             .Pairs("environment", container.Env
                 .Select(static entry => entry.Split('=', 2)).Select(static parts => KeyValuePair.Create(parts[0], parts[^1])))
             .Text("hostname", container.Hostname)

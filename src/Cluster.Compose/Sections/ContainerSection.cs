@@ -10,8 +10,8 @@ internal sealed class ContainerSection(
 
     public ContainerSpec Read(FieldMap service)
     {
-        (ValueList<string> program, ValueList<string> args) = Program(service["entrypoint"], service["command"]);
-        return ReadRest(service) with { Command = program, Args = args };
+        (ValueList<string> entrypoint, ValueList<string> args) = Program(service["entrypoint"], service["command"]);
+        return ReadRest(service).WithProgram(entrypoint, args);
     }
 
     private ContainerSpec ReadRest(FieldMap service) => new()
@@ -46,16 +46,15 @@ internal sealed class ContainerSection(
         PrimaryCheck = HealthCheckSection.ReadPassive(service["x-cluster-primary"]),
     };
 
-    /// <summary>
-    /// An empty entrypoint clears the image's entrypoint and command, so the service's command becomes the program.
-    /// </summary>
+    /// <summary>An empty entrypoint clears the image's entrypoint and command.</summary>
     private static (ValueList<string> Program, ValueList<string> Args) Program(Field entrypoint, Field command)
     {
         ValueList<string>? program = Words(entrypoint), args = Words(command);
         if (program is [] or [""])
         {
-            if (args is not { IsEmpty: false }) entrypoint.Error("an empty entrypoint clears the image's: name a program here, or under command");
-            return (args ?? [], []);
+            if (args is { IsEmpty: false } words) return (ContainerProgram.NoEntrypoint, words);
+            entrypoint.Error("an empty entrypoint clears the image's: name a program here, or under command");
+            return ([], []);
         }
 
         if (args is { IsEmpty: true } && program is null && command.IsList)

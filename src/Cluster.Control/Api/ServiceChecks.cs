@@ -43,7 +43,7 @@ internal static class ServiceChecks
             ?? Csi.CsiVolumeCommands.CheckMounts(view, spec)
             ?? Ports(view, spec)) is { } error
             ? error
-            : ServiceBinding.Bind(view, WithStorableResources(view, WithStorableAppArmor(view, Production.StatedDefaults.Storable(view, spec))));
+            : ServiceBinding.Bind(view, WithStorableResources(view, WithStorableAppArmor(view, StatedChoices.Storable(view, spec))));
 
     /// <summary>Until the upgrade is complete, these settings do what they did in the release: nothing, or share the first GPUs.</summary>
     private static ServiceSpec WithStorableResources(StoreView view, ServiceSpec spec)

@@ -83,7 +83,7 @@ public static class ServiceCommands
             return ClusterError.Unsupported("service mode change is not allowed; remove the service and create it again");
         Result<ServiceSpec> accepted = ServiceChecks.Accept(transaction, spec);
         if (accepted.Error is { } error) return error;
-        if (Production.StatedDefaults.AreOnlyDifference(transaction, service.Spec, accepted.Value))
+        if (StatedChoices.AreOnlyDifference(transaction, service.Spec, accepted.Value))
         {
             transaction.Put(service with { Spec = accepted.Value, SpecVersion = transaction.NextVersion });
             service = transaction.GetService(id)!;

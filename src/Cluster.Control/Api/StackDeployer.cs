@@ -196,7 +196,7 @@ internal sealed class StackDeployer(WorkingTransaction transaction, StackSpec sp
             transaction, present.Id, present.Meta.Version, service with { ForceUpdate = present.Spec.ForceUpdate + (runsAgain ? 1 : 0) });
         if (!updated.IsOk || updated.Value == present) return updated.Error;
         bool isSame = updated.Value.Update == present.Update
-            && Production.StatedDefaults.AreOnlyDifference(transaction, present.Spec, updated.Value.Spec);
+            && StatedChoices.AreOnlyDifference(transaction, present.Spec, updated.Value.Spec);
         return isSame ? null : Note(StackAction.Updated, StackMember.Service, service.Name);
     }
 

@@ -200,10 +200,10 @@ public static class OneOffCommands
     private static ContainerSpec WithCommand(ContainerSpec container, OneOffRequest request) =>
         request.Entrypoint switch
         {
-            { IsEmpty: true } => container with { Command = request.Args, Args = [] },
-            { } entrypoint => container with { Command = entrypoint, Args = request.Args },
+            { IsEmpty: true } => container.WithProgram(ContainerProgram.NoEntrypoint, request.Args),
+            { } entrypoint => container.WithProgram(entrypoint, request.Args),
             null when request.Args.IsEmpty => container,
-            null => container with { Args = request.Args },
+            null => container.WithProgram(container.GivenEntrypoint(), request.Args),
         };
 
     /// <summary>Fills in the volume names, which the scheduler would otherwise derive from the job's name and slot.</summary>

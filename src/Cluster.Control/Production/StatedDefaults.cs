@@ -6,20 +6,6 @@ namespace Cluster.Control.Production;
 /// </summary>
 internal static class StatedDefaults
 {
-    /// <summary>Older managers take these settings without the record, so it must not be refused during an upgrade.</summary>
-    public static ServiceSpec Storable(StoreView view, ServiceSpec spec)
-    {
-        ServiceSpec plain = view.Cluster is { FeatureLevel: >= FeatureLevels.Fourth } ? spec : Without(spec);
-        return plain == spec ? spec : plain;
-    }
-
-    /// <summary>
-    /// Whether a new spec changes nothing but that record, where it has no effect. A file that an earlier version has
-    /// deployed is then still up to date.
-    /// </summary>
-    public static bool AreOnlyDifference(StoreView view, ServiceSpec present, ServiceSpec next) =>
-        present != next && !ProductionDefaults.AreOn(view) && Without(present) == Without(next);
-
     /// <summary>Returns the target of a rollback. A program that must never run twice does not, whatever its version.</summary>
     public static ServiceSpec KeepStopFirst(ServiceSpec target, ServiceSpec? present) =>
         present is { Update.IsStopFirstStated: true } && target.Update.Order == UpdateOrder.StopFirst
@@ -29,7 +15,7 @@ internal static class StatedDefaults
             }
             : target;
 
-    private static ServiceSpec Without(ServiceSpec spec) =>
+    public static ServiceSpec Without(ServiceSpec spec) =>
         spec with
         {
             Update = spec.Update with { IsStopFirstStated = false, IsPauseStated = false },

@@ -12,13 +12,9 @@ public static class ContainerReader
     {
         json.Only("Isolation", "default");
         JsonFields dns = json.Object("DNSConfig");
-        (ValueList<string> command, ValueList<string> arguments) = ReadCommand(json, "Command", "Args");
-        return new ContainerSpec
+        return ReadProgram(json, "Command", "Args") with
         {
-            Image = json.Text("Image"),
             Labels = json.Map("Labels"),
-            Command = command,
-            Args = arguments,
             Hostname = NotEmpty(json.Text("Hostname")),
             // Clients send the name alone when their own environment lacks the variable.
             Env = [.. json.Texts("Env").Where(static variable => variable.Contains('=', StringComparison.Ordinal))],
@@ -52,14 +48,13 @@ public static class ContainerReader
         };
     }
 
-    /// <summary>An entrypoint of one empty string clears the image's entrypoint, so the command becomes the program.</summary>
-    internal static (ValueList<string> Command, ValueList<string> Arguments) ReadCommand(JsonFields json, string entrypointField, string commandField)
+    /// <summary>Reads the image and what it runs. Services and containers use different field names.</summary>
+    internal static ContainerSpec ReadProgram(JsonFields json, string entrypointField, string argsField)
     {
-        ValueList<string> entrypoint = json.Texts(entrypointField);
-        ValueList<string> command = json.Texts(commandField);
-        if (entrypoint is not [""]) return (entrypoint, command);
-        if (command.IsEmpty) throw ApiException.Invalid($"No command specified: {entrypointField} is empty, and there is no {commandField}");
-        return (command, []);
+        ContainerSpec container = new ContainerSpec { Image = json.Text("Image") }.WithProgram(json.Texts(entrypointField), json.Texts(argsField));
+        return container.LacksProgram()
+            ? throw ApiException.Invalid($"No command specified: {entrypointField} is empty, and there is no {argsField}")
+            : container;
     }
 
     public static ValueList<Ulimit> UlimitsOf(JsonFields json) =>

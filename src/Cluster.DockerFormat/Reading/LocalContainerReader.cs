@@ -17,13 +17,9 @@ public static class LocalContainerReader
         // An attach request repeats the first field, and the others are in the query string.
         json.Pass("AttachStdin", "name", "platform");
         UnsupportedContainerFields.RefuseOfConfig(json);
-        (ValueList<string> command, ValueList<string> arguments) = ContainerReader.ReadCommand(json, "Entrypoint", "Cmd");
-        ContainerSpec container = new()
+        ContainerSpec container = ContainerReader.ReadProgram(json, "Entrypoint", "Cmd").AsRun() with
         {
-            Image = json.Text("Image"),
             Labels = json.Map("Labels"),
-            Command = command,
-            Args = arguments,
             Hostname = NotEmpty(json.Text("Hostname")),
             Env = json.Texts("Env"),
             WorkingDirectory = NotEmpty(json.Text("WorkingDir")),

@@ -23,7 +23,7 @@ internal static class FieldTable
                 "image command args env hostname working_directory user groups labels mounts read_only_root init "
                     + "tty stop_signal stop_grace_period_ticks capability_add capability_drop hosts dns_servers "
                     + "dns_search dns_options sysctls ulimits oom_score_adj files health_check readiness drain_period_ticks "
-                    + "privileges open_stdin one_off primary_check"
+                    + "privileges open_stdin one_off primary_check entrypoint_cleared"
             ),
             ["OneOffOrigin"] = new("service_id service slot labels"),
             ["Mount"] = new(

@@ -281,7 +281,7 @@ public static class TaskTemplates
     public static TaskTemplate From(ServiceSpec spec) => new()
     {
         Id = IdOf(spec),
-        Container = spec.Container,
+        Container = spec.Container.AsRun(),
         Resources = spec.Resources,
         Network = spec.Network,
         Ports = PortsOf(spec),

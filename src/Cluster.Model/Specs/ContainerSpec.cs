@@ -21,6 +21,9 @@ public sealed record ContainerSpec
     /// <summary>Replaces the image's command.</summary>
     public ValueList<string> Args { get; init; } = [];
 
+    /// <summary>Whether <see cref="Command"/> holds the user's arguments; see <see cref="ContainerProgram"/>.</summary>
+    public bool IsEntrypointCleared { get; init; }
+
     /// <summary><c>NAME=value</c>; placeholders such as <c>{{.Task.Slot}}</c> are expanded by the agent.</summary>
     public ValueList<string> Env { get; init; } = [];
 

@@ -23,6 +23,7 @@ internal static class ContainerSpecValidator
         Image(container.Image)
         ?? TextRules.Texts("command", container.Command)
         ?? TextRules.Texts("arguments", container.Args)
+        ?? (container.LacksProgram() ? ClusterError.Invalid("an empty entrypoint needs a command") : null)
         ?? Environment(container.Env)
         ?? Hostname(container.Hostname)
         ?? WorkingDirectory(container.WorkingDirectory)

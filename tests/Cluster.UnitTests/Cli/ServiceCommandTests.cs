@@ -18,6 +18,29 @@ public sealed class ServiceCommandTests : IAsyncLifetime
 
     public async Task DisposeAsync() => await _daemon.DisposeAsync();
 
+    [Theory]
+    [InlineData("''", "--args", "sleep 2", "sleep 2", "")]
+    [InlineData("''", "--entrypoint", "nice", "nice", "sleep 1")]
+    [InlineData("''", "--replicas", "2", "sleep 1", "")]
+    [InlineData("nice", "--entrypoint", "''", "sleep 1", "")]
+    [InlineData("nice", "--args", "sleep 2", "nice", "sleep 2")]
+    public async Task Changes_the_entrypoint_and_the_arguments_apart(string entrypoint, string flag, string value, string command, string args)
+    {
+        await _daemon.RunAsync("service", "create", "-d", "--name", "web", "--entrypoint", entrypoint, "lab/web:1", "sleep", "1");
+        CliResult updated = await _daemon.RunAsync("service", "update", "-d", flag, value, "web");
+        Assert.Equal((0, ""), (updated.ExitCode, updated.Error));
+        ContainerSpec container = _daemon.Control.Services[0].Spec.Container;
+        Assert.Equal((command, args), (string.Join(' ', container.Command), string.Join(' ', container.Args)));
+    }
+
+    [Fact]
+    public async Task Says_that_the_first_arguments_follow_an_entrypoint()
+    {
+        await _daemon.RunAsync("service", "create", "-d", "--name", "web", "--entrypoint", "sleep 1", "lab/web:1");
+        CliResult updated = await _daemon.RunAsync("service", "update", "-d", "--args", "sleep 2", "web");
+        Assert.Equal("note: --args adds to the service's entrypoint, 'sleep 1'; --entrypoint replaces that\n", updated.Error);
+    }
+
     [Fact]
     public async Task Says_that_an_empty_entrypoint_leaves_that_of_the_image()
     {

@@ -89,9 +89,15 @@ public sealed class LenientRequestTests : IAsyncLifetime
     public void A_command_of_one_empty_word_clears_the_entrypoint_of_a_service()
     {
         const string Service = """{"TaskTemplate":{"ContainerSpec":{"Command":[""],"Args":["sleep","1"]}}}""";
-        Cluster.Model.Specs.ContainerSpec container = ServiceReader.Read(JsonNode.Parse(Service)!.AsObject()).Container;
-        Assert.Equal(["sleep", "1"], container.Command);
-        Assert.Empty(container.Args);
+        Cluster.Model.Specs.ServiceSpec created = ServiceReader.Read(JsonNode.Parse(Service)!.AsObject());
+        Assert.Equal(["sleep", "1"], created.Container.Command.Concat(created.Container.Args));
+
+        // A client changes the arguments in what it was shown.
+        JsonObject shown = Cluster.DockerFormat.ServiceJson.Of(created);
+        shown["TaskTemplate"]!["ContainerSpec"]!["Args"]![1] = "2";
+        Cluster.Model.Specs.ContainerSpec updated = ServiceReader.Read(JsonNode.Parse(shown.ToJsonString())!.AsObject()).Container;
+        Assert.Equal(["sleep", "2"], updated.Command);
+        Assert.Empty(updated.Args);
     }
 
     [Fact]

@@ -43,14 +43,12 @@ internal sealed class ProcessFlags : SpecFlags
 
     public override ServiceSpec Apply(ServiceSpec spec, ParseResult flags)
     {
-        ContainerSpec container = spec.Container;
+        ContainerSpec container = WithProgram(spec.Container, flags);
         return spec with
         {
             Container = container with
             {
                 Env = _env.Apply(flags, container.Env, ReadEnvironment(flags), NameOf, static (variable, name) => NameOf(variable) == NameOf(name)),
-                Command = ValueOr(flags, _entrypoint, container.Command, Words),
-                Args = _args is null ? container.Args : ValueOr(flags, _args, container.Args, Words),
                 User = TextOr(flags, _user, container.User),
                 Groups = _groups.Apply(flags, container.Groups),
                 WorkingDirectory = TextOr(flags, _workdir, container.WorkingDirectory),
@@ -64,11 +62,31 @@ internal sealed class ProcessFlags : SpecFlags
         };
     }
 
-    /// <summary>As in Swarm, an empty entrypoint only removes the service's own.</summary>
-    public override IEnumerable<string> NotesOn(ServiceSpec spec, ParseResult flags) =>
-        flags.GetValue(_entrypoint) is { } text && Words(text).IsEmpty
-            ? ["with --entrypoint '', the image's entrypoint runs; to run without it, give the program as --entrypoint"]
+    public override IEnumerable<string> NotesOn(ServiceSpec spec, ParseResult flags)
+    {
+        if (flags.GetValue(_entrypoint) is { } text)
+        {
+            // As in Swarm, an empty entrypoint only removes the service's own.
+            return Words(text).IsEmpty
+                ? ["with --entrypoint '', the image's entrypoint runs; to run without it, give the program as --entrypoint"]
+                : [];
+        }
+
+        // Older versions stored the command of a service without an entrypoint as its entrypoint.
+        bool mayBeCommand = spec.Container is { IsEntrypointCleared: false, Command.IsEmpty: false, Args.IsEmpty: true };
+        return mayBeCommand && !WithProgram(spec.Container, flags).Args.IsEmpty
+            ? [$"--args adds to the service's entrypoint, '{string.Join(' ', spec.Container.Command)}'; --entrypoint replaces that"]
             : [];
+    }
+
+    private ContainerSpec WithProgram(ContainerSpec container, ParseResult flags)
+    {
+        bool hasArgs = _args is not null && IsGiven(flags, _args);
+        if (!hasArgs && !IsGiven(flags, _entrypoint)) return container;
+        return container.WithProgram(
+            ValueOr(flags, _entrypoint, container.GivenEntrypoint(), Words),
+            hasArgs ? ValueOr(flags, _args!, container.GivenArgs(), Words) : container.GivenArgs());
+    }
 
     private static ValueList<string> Words(string text) => ShellWords.Split(text).OrFail();
 

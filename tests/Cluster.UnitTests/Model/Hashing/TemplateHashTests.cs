@@ -15,8 +15,8 @@ public sealed class TemplateHashTests
         "Routes", "Scaling", "Members",
     ];
 
-    /// <summary>Of a port: how connections are spread.</summary>
-    private static readonly string[] NotOfTheContainer = ["KeepsClients", "IsLocalOnly", "IsLoopbackOnly", "Restriction"];
+    /// <summary>How a port's connections are spread, and how the user has stated the command.</summary>
+    private static readonly string[] NotOfTheContainer = ["KeepsClients", "IsLocalOnly", "IsLoopbackOnly", "Restriction", "IsEntrypointCleared"];
 
     [Fact]
     public void Depends_on_every_property_that_needs_a_new_container()

@@ -13,10 +13,10 @@ services:
       -c
       "exit 0"
 # gives app_block: image busybox; args sh -c 'exit 0'
-# gives app_empty-entrypoint: image busybox; command sleep 1
-# gives app_empty-word: image busybox; command sleep 1
+# gives app_empty-entrypoint: image busybox; command sleep 1; isEntrypointCleared
+# gives app_empty-word: image busybox; command sleep 1; isEntrypointCleared
 # gives app_images-own: image busybox
 # gives app_line: image busybox; args sh -c 'echo "$HOME" && sleep 1'
 # gives app_list: image busybox; args sh -c 'echo $HOME'
-# gives app_no-entrypoint: image busybox; command sleep 1
+# gives app_no-entrypoint: image busybox; command sleep 1; isEntrypointCleared
 # gives app_own-entrypoint: image busybox; command tini --

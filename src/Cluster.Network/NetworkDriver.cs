@@ -339,8 +339,7 @@ public sealed partial class NetworkDriver : ILocalNetworkDriver, IDisposable
             ApplyPrivatePorts();
 
             // Reading the tasks' addresses lists all devices of the node.
-            bool hasMesh = _table.Networks.Any(static network => network.IsIngress);
-            if (hasMesh && RoutingMesh.Read(_table, _bridge.Addresses(), _guards.Current) is { } state)
+            if (_table.FindIngress() is not null && RoutingMesh.Read(_table, _bridge.Addresses(), _guards.Current) is { } state)
             {
                 if (EncryptsTraffic) GuardTunnels(); // also if that failed when the table arrived
                 if (FindUnderlay() is { } underlay) _mesh.Apply(state, underlay, _bridge.Ensure(), _interfaces);

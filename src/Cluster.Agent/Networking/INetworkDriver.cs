@@ -95,6 +95,9 @@ public sealed record NetworkTable(ValueList<NetworkAssignment> Networks, ValueLi
 {
     public static readonly NetworkTable Empty = new([], [], []);
 
+    /// <summary>The network of the routing mesh. Null if no port is published.</summary>
+    public NetworkAssignment? FindIngress() => Networks.FirstOrDefault(static network => network.IsIngress);
+
     /// <summary>
     /// The address at which this node receives overlay traffic, which other nodes get as
     /// <see cref="TaskEndpoint.NodeAddress"/>. None while it is unknown; tasks on other nodes are unreachable until

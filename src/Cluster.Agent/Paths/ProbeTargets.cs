@@ -35,7 +35,7 @@ internal static class ProbeTargets
         }
 
         // Without the ingress network, a node that runs no task has no tunnel.
-        if (table.Networks.Any(static network => network.IsIngress))
+        if (table.FindIngress() is not null)
         {
             foreach (NetworkAddress peer in NextNodes(table).Take(ExtraPeers))
                 targets.TryAdd(new PathKey(peer, IsEncrypted: false), []);

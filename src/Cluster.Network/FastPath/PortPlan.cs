@@ -23,7 +23,7 @@ internal sealed class PortPlan
         bool hasDefaultRoute)
     {
         (_table, _devices, _answers, _hasDefaultRoute) = (table, devices, answers, hasDefaultRoute);
-        _ingress = table.Networks.FirstOrDefault(static network => network.IsIngress)?.Id;
+        _ingress = table.FindIngress()?.Id;
         ILookup<ServiceId, TaskEndpoint> tasks = table.Tasks.Where(task => NameOf(task) != 0).ToLookup(static task => task.ServiceId);
         foreach (ServiceEndpoint service in table.Services)
         {

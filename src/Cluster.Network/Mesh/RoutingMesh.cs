@@ -62,7 +62,7 @@ internal sealed record RoutingMesh
     public static RoutingMesh? Read(
         NetworkTable table, IReadOnlyDictionary<TaskId, IPAddress> bridgeAddresses, IReadOnlyList<PortGuard>? guards = null)
     {
-        if (table.Networks.FirstOrDefault(network => network.IsIngress) is not { } ingress) return null;
+        if (table.FindIngress() is not { } ingress) return null;
         ILookup<ServiceId, TaskEndpoint> tasks = table.Tasks.ToLookup(task => task.ServiceId);
         List<MeshPort> ports = [], loopback = [];
         List<OpenPort> open = [];

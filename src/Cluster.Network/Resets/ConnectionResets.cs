@@ -34,7 +34,7 @@ internal sealed partial class ConnectionResets(
     /// <summary>Tasks may have left while no daemon ran, so the next tick looks for peers that no table names.</summary>
     private bool _mayHaveMissedTables;
 
-    private NetworkId? Ingress => _table.Networks.FirstOrDefault(static network => network.IsIngress)?.Id;
+    private NetworkId? Ingress => _table.FindIngress()?.Id;
 
     /// <summary>Runs until cancelled, and sleeps while there is nothing to do.</summary>
     /// <param name="tick">Calls <see cref="TickAsync"/> under the lock.</param>

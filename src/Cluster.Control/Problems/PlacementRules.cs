@@ -48,7 +48,7 @@ internal static class PlacementRules
         string name = service.Spec.Name;
         ConstraintExpression[] unmet = [.. constraints.Unmet(node)];
         string reason =
-            $"{node.Name} does not meet {string.Join(" and ", unmet.Select(static one => one.Text))}, "
+            $"{node.Name} does not meet {ConstraintAdvice.Name(unmet)}, "
             + "and no other node can take the task, so it is not replaced if it stops; "
             + ConstraintAdvice.Of(unmet, node, name, view.Nodes);
         return Symptom

@@ -5,6 +5,10 @@ namespace Cluster.Control.Scheduler;
 /// <summary>Names the commands that let a service run on a node that its constraints exclude. None of them loses data.</summary>
 internal static class ConstraintAdvice
 {
+    /// <summary>Lists constraints as their user wrote them.</summary>
+    public static string Name(IEnumerable<ConstraintExpression> constraints) =>
+        string.Join(" and ", constraints.Select(static one => one.Text));
+
     /// <summary>Returns the change of the node, if one would do, and then the change of the service.</summary>
     /// <param name="unmet">The constraints that the node does not meet; at least one.</param>
     /// <param name="node">The excluded node.</param>

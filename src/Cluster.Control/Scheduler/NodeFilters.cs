@@ -83,9 +83,6 @@ internal sealed class NodeFilters
 
     public PlacementConstraints Constraints => _constraints;
 
-    /// <summary>The constraints that the node does not meet.</summary>
-    public IEnumerable<string> UnmetOn(NodeRecord node) => _constraints.Unmet(node).Select(static one => one.Text);
-
     /// <summary>The nodes and the tasks on them.</summary>
     public required NodeSet Load { get; init; }
 
@@ -218,14 +215,12 @@ internal sealed class NodeFilters
         if (EncryptionChecks.FindObstacle(view, node) is { } unable) yield return FilterReasons.OfTrafficEncryption(unable);
         else if (!HasKeys(view, node)) yield return FilterReasons.Encryption;
         if (Volumes.FindMissing(node) is { } volume) yield return FilterReasons.OfVolume(volume, node);
-        if (!_constraints.Matches(node) && Data.FindElsewhere(node.Id) is { } kept)
+        if (Data.FindElsewhere(node.Id) is { } data)
         {
-            yield return FilterReasons.OfDataWithUnmetConstraints(kept.Volume, kept.Node, ServiceName, Data.Problem.Length > 0);
-        }
-        else if (Data.FindElsewhere(node.Id) is { } data)
-        {
-            bool hasReplica = view.Volumes.Any(one => one.Name == data.Volume && one.NodeName == data.Node && one.CompleteReplicas().Any());
-            yield return FilterReasons.OfData(data.Volume, data.Node, ServiceName, Data.Problem.Length > 0, hasReplica);
+            bool isMissing = Data.Problem.Length > 0;
+            yield return _constraints.Matches(node)
+                ? FilterReasons.OfData(data.Volume, data.NodeName, ServiceName, isMissing, data.HasReplica)
+                : FilterReasons.OfDataWithUnmetConstraints(data.Volume, data.NodeName, ServiceName, isMissing);
         }
 
         foreach (string name in Volumes.All.Where(name => VolumeProblems.Block(view, node, name))) yield return FilterReasons.OfUnusableData(name);

@@ -54,7 +54,7 @@ public static class PlacementForecast
             ConstraintExpression[] unmet = [.. constraints.Unmet(after)];
             string effect = service.Mode == ServiceMode.Global ? $"stops on {after.Name}" : "can start no new task";
             lines.Add(
-                $"service {service.Name} {effect}: {after.Name} no longer meets {string.Join(" and ", unmet.Select(static one => one.Text))}, "
+                $"service {service.Name} {effect}: {after.Name} no longer meets {ConstraintAdvice.Name(unmet)}, "
                     + $"and no other available node meets its constraints; {ConstraintAdvice.Of(unmet, after, service.Name, view.Nodes)}");
         }
 

@@ -38,9 +38,6 @@ internal sealed class VolumeAffinity
 
     private bool IsNodeGone { get; init; }
 
-    /// <summary>Whether another node has a complete replica of one of the volumes.</summary>
-    private bool HasReplica { get; init; }
-
     /// <summary>The user of a one-off task must not be advised to release the data of its service.</summary>
     private bool IsOfOneOffTask { get; init; }
 
@@ -158,7 +155,10 @@ internal sealed class VolumeAffinity
             Place[] places =
             [
                 .. own.Where(static claim => !claim.NodeId.IsNone)
-                    .Select(claim => new Place(claim.Key.Volume, claim.NodeId, VolumeClaims.LastNodeOf(view, claim))),
+                    .Select(claim => new Place(claim.Key.Volume, claim.NodeId, VolumeClaims.LastNodeOf(view, claim))
+                    {
+                        HasReplica = view.FindVolume(claim.NodeId, claim.Key.Volume)?.CompleteReplicas().Any() == true,
+                    }),
             ];
             if (places.Length > 0)
             {
@@ -171,7 +171,6 @@ internal sealed class VolumeAffinity
             {
                 Move = places.Select(place => Volumes.VolumeTexts.OfWaiting(view, place.NodeId, place.Volume))
                     .FirstOrDefault(static text => text is not null),
-                HasReplica = places.Any(place => view.FindVolume(place.NodeId, place.Volume)?.CompleteReplicas().Any() == true),
                 IsNodeGone = nodes.Any(node => !view.GetNode(node).IsMember()),
                 Problem = own.Select(claim => VolumeProblems.Of(view, claim)).FirstOrDefault(static text => text.Length > 0) ?? "",
             };
@@ -229,11 +228,8 @@ internal sealed class VolumeAffinity
 
     public bool Allows(NodeId node) => !IsBound || Nodes.Contains(node);
 
-    /// <summary>
-    /// Returns the volume that rules out this node and the name of the node that has it, or null if there is none.
-    /// </summary>
-    public (string Volume, string Node)? FindElsewhere(NodeId node) =>
-        !Allows(node) && Array.Find(_places, place => place.NodeId != node) is { } place ? (place.Volume, place.NodeName) : null;
+    /// <summary>Returns the data that rules out this node, or null if there is none.</summary>
+    public Place? FindElsewhere(NodeId node) => Allows(node) ? null : Array.Find(_places, place => place.NodeId != node);
 
     /// <summary>Whether the task gets a node as soon as its volume has moved.</summary>
     public bool IsMoving => Problem.Length == 0 && Move is (_, true);
@@ -285,7 +281,7 @@ internal sealed class VolumeAffinity
 
             // Giving up the data starts nothing while the constraints exclude every node.
             if (nodes.Any(constraints.Matches)) remedy += $"; otherwise, {release}";
-            return $"no suitable node ({where}, which does not meet {string.Join(" and ", unmet.Select(static one => one.Text))}); {remedy}";
+            return $"no suitable node ({where}, which does not meet {ConstraintAdvice.Name(unmet)}); {remedy}";
         }
 
         (string state, string wayBack) = node switch
@@ -298,7 +294,8 @@ internal sealed class VolumeAffinity
                     $"'cluster node update --availability active {name}' resumes it there"),
         };
         bool mayBeLost = node is not { Status: { State: NodeState.Ready, HasLeft: false } };
-        if (mayBeLost && HasReplica) wayBack += $", 'cluster explain {service}' shows what keeps it from the replica's node";
+        if (mayBeLost && _places.Any(static place => place.HasReplica))
+            wayBack += $", 'cluster explain {service}' shows what keeps it from the replica's node";
         if (mayBeLost) wayBack += $", {SuggestRestore(there.FirstOrDefault("VOLUME"))}";
         return $"no suitable node ({name} {state}, and has its data in {volumes}); {wayBack}, {release}";
     }
@@ -328,5 +325,9 @@ internal sealed class VolumeAffinity
         ];
     }
 
-    private sealed record Place(string Volume, NodeId NodeId, string NodeName);
+    public sealed record Place(string Volume, NodeId NodeId, string NodeName)
+    {
+        /// <summary>Whether the slot has claimed the volume, and another node has a complete replica of it.</summary>
+        public bool HasReplica { get; init; }
+    }
 }

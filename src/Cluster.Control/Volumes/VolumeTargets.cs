@@ -53,7 +53,7 @@ internal sealed class VolumeTargets
         {
             FilterResult result = filters.Check(_view, node, CountOn(service, id));
             if (result == FilterResult.Fits) continue;
-            string unmet = string.Join(" and ", filters.UnmetOn(node.Node!));
+            string unmet = ConstraintAdvice.Name(filters.Constraints.Unmet(node.Node!));
             return unmet.Length > 0
                 ? $"{node.Node!.Name} does not meet {unmet} of service {service.Spec.Name}"
                 : $"{node.Node!.Name} cannot run service {service.Spec.Name}: {filters.Explain(result, 1)}";

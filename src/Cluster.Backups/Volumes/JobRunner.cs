@@ -164,7 +164,7 @@ internal sealed class JobRunner(DaemonConnection daemon, CliContext context)
                 }
 
                 bool isNodeCheckDue = context.Time.GetElapsedTime(nodesCheckedAt) >= NodeCheckPeriod;
-                if (isNodeCheckDue && task is { Status.State: < TaskState.Starting })
+                if (isNodeCheckDue && task is { Status: { State: TaskState.Pending, Error.Length: > 0 } })
                 {
                     await RequireNodeThatStartsTasksAsync(service, ct);
                     nodesCheckedAt = context.Time.GetTimestamp();
@@ -218,7 +218,10 @@ internal sealed class JobRunner(DaemonConnection daemon, CliContext context)
         }
     }
 
-    /// <summary>A node that cannot start tasks, as with a full disk, needs a repair. The job's time limit begins only when it runs.</summary>
+    /// <summary>
+    /// Ends the wait for a task that the scheduler cannot place, if its nodes need a repair, as with a full disk. The
+    /// job's time limit begins only when it runs.
+    /// </summary>
     private async Task RequireNodeThatStartsTasksAsync(Service service, CancellationToken ct)
     {
         NodeRecord[] candidates;

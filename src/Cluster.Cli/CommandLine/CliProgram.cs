@@ -22,7 +22,7 @@ internal static class CliProgram
             return 0;
         }
 
-        ParseResult parsed = Parse(root, arguments);
+        ParseResult parsed = Parse(root, EmptyValues.Separate(root, arguments));
         if (IsOnlyANoun(parsed)) parsed = root.Parse([.. arguments, "--help"], AsTyped);
         InvocationConfiguration invocation = new() { Output = context.Output, Error = context.Error, EnableDefaultExceptionHandler = false };
         if (parsed.CommandResult.Command is CliCommand { CleansUp: true }) invocation.ProcessTerminationTimeout = CleanUpTimeout;

@@ -34,6 +34,21 @@ public sealed class ServiceCommandTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_flag_that_ends_with_an_equals_sign_is_empty_except_in_the_command()
+    {
+        string[] flags = ["--user=", "-w=", "--name", "web", "--env=A=", "--hostname="];
+        Assert.Equal(0, (await _daemon.RunAsync(["service", "create", "-d", .. flags, "lab/web:1", "run", "--user=", "x"])).ExitCode);
+        ContainerSpec created = _daemon.Control.Services[0].Spec.Container;
+        Assert.Equal(("lab/web:1", "", "", ""), (created.Image.Split('@')[0], created.User, created.WorkingDirectory, created.Hostname));
+        Assert.Equal(["A="], created.Env);
+        Assert.Equal(["run", "--user=", "x"], created.Args);
+
+        Assert.Equal(0, (await _daemon.RunAsync("service", "update", "-d", "--args=", "--read-only", "web")).ExitCode);
+        ContainerSpec updated = _daemon.Control.Services[0].Spec.Container;
+        Assert.Equal((0, true), (updated.Args.Count, updated.ReadOnlyRoot));
+    }
+
+    [Fact]
     public async Task Says_that_the_first_arguments_follow_an_entrypoint()
     {
         await _daemon.RunAsync("service", "create", "-d", "--name", "web", "--entrypoint", "sleep 1", "lab/web:1");

@@ -27,11 +27,13 @@ public sealed record FieldChange(string Path, FieldAction Action, JsonNode? Befo
         Action switch
         {
             FieldAction.Set => $"{Path}: {TextOf(After)}",
-            FieldAction.Added => $"{Path}: + {TextOf(After)}",
-            FieldAction.Removed => $"{Path}: - {TextOf(Before)}",
+            FieldAction.Added => $"{Path}: + {ItemOf(After)}",
+            FieldAction.Removed => $"{Path}: - {ItemOf(Before)}",
             FieldAction.Reordered => $"{Path}: in another order",
             _ => $"{Path}: {TextOf(Before)} -> {TextOf(After)}",
         };
+
+    private static string ItemOf(JsonNode? item) => TextOf(item) is { Length: > 0 } text ? text : "\"\"";
 
     internal static string TextOf(JsonNode? value) =>
         value switch

@@ -109,8 +109,8 @@ internal sealed class ServiceText(TextWriter output, TimeProvider time, ClosedPo
     {
         output.WriteLine("ContainerSpec:");
         Line(" ", "Image", container.Image);
-        Line(" ", "Command", string.Join(' ', container.Command));
-        Line(" ", "Args", string.Join(' ', container.Args));
+        Line(" ", "Command", container.IsEntrypointCleared ? "\"\"" : string.Join(' ', container.Command));
+        Line(" ", "Args", string.Join(' ', container.GivenArgs()));
         Line(" ", "Env", string.Join(' ', container.Env));
         Line(" ", "Dir", container.WorkingDirectory);
         Line(" ", "User", container.User);

@@ -83,7 +83,7 @@ export function settings(service, spec) {
     h('div', {class: 'column'},
       card(t('Container'), rows(
         fact(t('Image'), code(container.Image)),
-        fact(t('Entrypoint'), container.Command && code(container.Command.join(' '))),
+        fact(t('Entrypoint'), container.Command && code(container.Command.join(' ') || '""')),
         fact(t('Command'), container.Args && code(container.Args.join(' '))),
         fact(t('User'), container.User),
         fact(t('Working directory'), container.Dir),

@@ -110,8 +110,9 @@ internal sealed partial class ImageSettings(JsonObject settings)
         foreach (string line in container.Env)
             if (line.Split('=', 2) is [var name, var value]) SetVariable(name, value);
         foreach ((string name, string value) in container.Labels.Items) SetLabel(name, value);
-        if (!container.Command.IsEmpty) (settings["Entrypoint"], settings["Cmd"]) = (Json(container.Command), Json([]));
-        if (!container.Args.IsEmpty) settings["Cmd"] = Json(container.Args);
+        if (!container.Command.IsEmpty)
+            (settings["Entrypoint"], settings["Cmd"]) = (Json(container.IsEntrypointCleared ? [] : container.Command), Json([]));
+        if (container.GivenArgs() is { IsEmpty: false } args) settings["Cmd"] = Json(args);
         if (container.User is { Length: > 0 } user) settings["User"] = user;
         if (container.WorkingDirectory is { Length: > 0 } directory) settings["WorkingDir"] = directory;
         if (container.StopSignal is { Length: > 0 } signal) settings["StopSignal"] = signal;

@@ -144,7 +144,7 @@ internal sealed class RunFlags : SpecFlags
             container = container.WithProgram(ContainerProgram.NoEntrypoint, container.Args);
         return container.LacksProgram()
             ? throw new CliException("--entrypoint '' clears the image's entrypoint: give a command after the image")
-            : spec with { Container = container.AsRun() };
+            : spec with { Container = container };
     }
 
     private static long Cpus(string text) => CpuCount.Parse(text).OrFail();

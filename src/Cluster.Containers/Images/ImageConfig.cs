@@ -37,7 +37,7 @@ internal sealed record ImageConfig
         return new ImageConfig
         {
             Env = config.Env ?? [],
-            Entrypoint = config.Entrypoint ?? [],
+            Entrypoint = config.Entrypoint is null or [""] ? [] : config.Entrypoint,
             Command = config.Command ?? [],
             WorkingDirectory = config.WorkingDirectory ?? "",
             User = config.User ?? "",

@@ -1,5 +1,6 @@
 using Cluster.Api.V1;
 using Grpc.Core;
+using Specs = Cluster.Model.Specs;
 
 namespace Cluster.DockerApi.Containers;
 
@@ -55,6 +56,19 @@ internal sealed class ContainerImages(NodeConnection node)
         foreach ((string name, JsonNode? value) in check)
             if (own[name] is null or JsonArray { Count: 0 } || $"{own[name]}" == "0") own[name] = value?.DeepClone();
         return shown;
+    }
+
+    /// <summary>
+    /// Applies <c>"Entrypoint": []</c> of a new container. Unlike <c>[""]</c>, it keeps the image's command if the request
+    /// has none.
+    /// </summary>
+    public async Task<Specs.ContainerSpec> ClearEntrypointAsync(Specs.ContainerSpec container, CancellationToken ct)
+    {
+        // Without the image, the creation fails, and the client pulls it and asks again.
+        JsonNode? image = (await ReadAsync(container.Image, ct))?["config"];
+        if (!TextsOf(image?["Entrypoint"]).Any()) return container;
+        Specs.ValueList<string> args = container.Args.IsEmpty ? [.. TextsOf(image?["Cmd"])] : container.Args;
+        return Specs.ContainerProgram.WithProgram(container, Specs.ContainerProgram.NoEntrypoint, args);
     }
 
     private static IEnumerable<string> TextsOf(JsonNode? list) =>

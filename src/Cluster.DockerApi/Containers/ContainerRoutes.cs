@@ -62,6 +62,8 @@ internal sealed class ContainerRoutes(NodeConnection node)
         JsonObject body = await call.BodyAsync();
         IReadOnlyList<string> discarded = await new Networks.CopiedMacAddresses(node).DiscardAsync(body, call.Ct);
         Model.Specs.StandaloneSpec spec = LocalContainerReader.Read(call.Query("name").TrimStart('/'), body);
+        if (new JsonFields(body).Has("Entrypoint") && spec.Container.Command.IsEmpty)
+            spec = spec with { Container = await new ContainerImages(node).ClearEntrypointAsync(spec.Container, call.Ct) };
         JsonArray warnings = UnsupportedContainerFields.WarningsOfHost(new JsonFields(body).Object("HostConfig"));
         spec = spec with { SentNotes = SentHostConfig.NotesOf(new JsonFields(body).Object("HostConfig")) };
         foreach (string warning in discarded) warnings.Add((JsonNode)warning);

@@ -17,7 +17,7 @@ public static class LocalContainerReader
         // An attach request repeats the first field, and the others are in the query string.
         json.Pass("AttachStdin", "name", "platform");
         UnsupportedContainerFields.RefuseOfConfig(json);
-        ContainerSpec container = ContainerReader.ReadProgram(json, "Entrypoint", "Cmd").AsRun() with
+        ContainerSpec container = ContainerReader.ReadProgram(json, "Entrypoint", "Cmd") with
         {
             Labels = json.Map("Labels"),
             Hostname = NotEmpty(json.Text("Hostname")),

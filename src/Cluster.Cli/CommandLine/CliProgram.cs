@@ -22,7 +22,9 @@ internal static class CliProgram
             return 0;
         }
 
-        ParseResult parsed = Parse(root, EmptyValues.Separate(root, arguments));
+        Model.Result<string[]> corrected = AttachedValues.Correct(root, arguments);
+        if (corrected.Error is { } error) return await FailAsync(root.Parse(arguments, AsTyped), error.Message, context);
+        ParseResult parsed = Parse(root, corrected.Value);
         if (IsOnlyANoun(parsed)) parsed = root.Parse([.. arguments, "--help"], AsTyped);
         InvocationConfiguration invocation = new() { Output = context.Output, Error = context.Error, EnableDefaultExceptionHandler = false };
         if (parsed.CommandResult.Command is CliCommand { CleansUp: true }) invocation.ProcessTerminationTimeout = CleanUpTimeout;
@@ -35,7 +37,12 @@ internal static class CliProgram
         }
 
         if (parsed.Errors.Count == 0 && !NamesNoCommand(parsed)) return await parsed.InvokeAsync(invocation, ct);
-        await context.Error.WriteLineAsync($"cluster: {Describe(parsed)}");
+        return await FailAsync(parsed, Describe(parsed), context);
+    }
+
+    private static async Task<int> FailAsync(ParseResult parsed, string problem, CliContext context)
+    {
+        await context.Error.WriteLineAsync($"cluster: {problem}");
         return (parsed.CommandResult.Command as CliCommand)?.FailureCode ?? 1;
     }
 

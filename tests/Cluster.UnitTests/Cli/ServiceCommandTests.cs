@@ -36,16 +36,27 @@ public sealed class ServiceCommandTests : IAsyncLifetime
     [Fact]
     public async Task A_flag_that_ends_with_an_equals_sign_is_empty_except_in_the_command()
     {
-        string[] flags = ["--user=", "-w=", "--name", "web", "--env=A=", "--hostname="];
-        Assert.Equal(0, (await _daemon.RunAsync(["service", "create", "-d", .. flags, "lab/web:1", "run", "--user=", "x"])).ExitCode);
+        string[] flags = ["--user=", "-w=", "--name", "web", "--env=A=", "--hostname=", "--init=false"];
+        Assert.Equal(0, (await _daemon.RunAsync(["service", "create", "-d", .. flags, "lab/web:1", "run", "--user=", "--init=1"])).ExitCode);
         ContainerSpec created = _daemon.Control.Services[0].Spec.Container;
         Assert.Equal(("lab/web:1", "", "", ""), (created.Image.Split('@')[0], created.User, created.WorkingDirectory, created.Hostname));
         Assert.Equal(["A="], created.Env);
-        Assert.Equal(["run", "--user=", "x"], created.Args);
+        Assert.Equal(["run", "--user=", "--init=1"], created.Args);
 
         Assert.Equal(0, (await _daemon.RunAsync("service", "update", "-d", "--args=", "--read-only", "web")).ExitCode);
         ContainerSpec updated = _daemon.Control.Services[0].Spec.Container;
         Assert.Equal((0, true), (updated.Args.Count, updated.ReadOnlyRoot));
+    }
+
+    [Theory]
+    [InlineData("--read-only", "")]
+    [InlineData("--read-only", "no")]
+    [InlineData("-t", "0")]
+    public async Task A_switch_takes_only_true_or_false(string flag, string value)
+    {
+        CliResult result = await _daemon.RunAsync("service", "create", "-d", $"{flag}={value}", "lab/web:1");
+        Assert.Equal((1, $"cluster: {flag} '{value}' is not allowed: write true or false, or only {flag}\n"), (result.ExitCode, result.Error));
+        Assert.Empty(_daemon.Control.Services);
     }
 
     [Fact]

@@ -90,7 +90,8 @@ public sealed class LenientRequestTests : IAsyncLifetime
     {
         const string Service = """{"TaskTemplate":{"ContainerSpec":{"Command":[""],"Args":["sleep","1"]}}}""";
         Cluster.Model.Specs.ServiceSpec created = ServiceReader.Read(JsonNode.Parse(Service)!.AsObject());
-        Assert.Equal(["sleep", "1"], created.Container.Command.Concat(created.Container.Args));
+        Assert.Equal(["sleep", "1"], created.Container.Command);
+        Assert.Empty(created.Container.Args);
 
         // A client changes the arguments in what it was shown.
         JsonObject shown = Cluster.DockerFormat.ServiceJson.Of(created);

@@ -26,6 +26,15 @@ internal static class ComposeSurface
         ["services.*.deploy.x-cluster-scaling.schedule,timezone"] =
             "deploy: {x-cluster-scaling: {replicas: 1..9, schedule: ['0 8 * * *=4'], timezone: Europe/Berlin}}",
         ["services.*.x-cluster-routes[].route,tls,allow"] = "x-cluster-routes: [{route: a.test/admin, tls: required, allow: [10.0.0.0/8]}]",
+        ["services.*.ports[].x-cluster-address,x-cluster-allow"] =
+            "ports: [{target: 80, published: 8080, x-cluster-address: eth1, x-cluster-allow: [10.0.0.0/8]}]",
+        ["services.*.volumes[].x-cluster-data"] = "volumes: [{type: volume, target: /cache, x-cluster-data: scratch}]",
+        ["services.*.healthcheck.x-cluster-http"] = "healthcheck: {x-cluster-http: /healthz}",
+        ["services.*.healthcheck.x-cluster-tcp"] = "healthcheck: {x-cluster-tcp: 8080}",
+        ["services.*.x-cluster-readiness"] = "x-cluster-readiness: {http: 8080/ready}",
+        ["services.*.x-cluster-primary"] = "x-cluster-primary: {http: 8008/primary}",
+        ["services.*.deploy.x-cluster-members.group,max_unavailable"] = "deploy: {x-cluster-members: {group: store, max_unavailable: 2}}",
+        ["services.*.deploy.x-cluster-priority"] = "deploy: {x-cluster-priority: 10}",
     };
 
     /// <summary>The options of routes, which <c>--route</c> shares.</summary>
@@ -36,7 +45,7 @@ internal static class ComposeSurface
         "a.test,redirect=https://b.test,redirect-from=^http://a,permanent", "a.test,request-header=A:b,response-header=C:d",
         "a.test,timeout=5m,max-body=10m", "a.test,allow=10.0.0.0/8,deny=10.1.0.0/16", "a.test,cert=chain,key=key",
         "a.test,auth=user:$$2y$$05$$" + new string('e', 53),
-        "a.test,cert-domain=*.a.test", "a.test,cache", "a.test,cache=1m", "a.test,compress",
+        "tcp:5432,address=eth1", "a.test,cert-domain=*.a.test", "a.test,cache", "a.test,cache=1m", "a.test,compress",
         "a.test,compress=gzip,compress-min=1k,compress-type=text/*", "a.test,compress,compress-except=text/csv",
         "a.test,forward-auth=http://auth/,forward-auth-header=A,forward-auth-header-regex=^B,forward-auth-cookie=c",
         "a.test,forward-auth=http://auth/,forward-auth-send=A,forward-auth-keep-method",

@@ -35,6 +35,7 @@ internal static class FormatSurface
         ["auth link ls"] = typeof(Cluster.Cli.Login.LinkListCommand),
         ["auth provider ls"] = typeof(Cluster.Cli.Login.ProviderListCommand),
         ["auth rule ls"] = typeof(Cluster.Cli.Login.RuleListCommand),
+        ["auth team ls"] = typeof(Cluster.Cli.Login.TeamListCommand),
         ["backup ls"] = typeof(Cluster.Cli.Backups.BackupListCommand),
         ["cert ls"] = typeof(Cluster.Cli.Identities.CertListCommand),
         ["cert whoami"] = typeof(Cluster.Cli.Identities.CertWhoamiCommand),

@@ -16,7 +16,12 @@ internal sealed class Release
 
     /// <summary>Oldest first.</summary>
     public static IReadOnlyList<Release> All { get; } =
-    [new("2c7373d7", FeatureLevels.First), new("d3ed8b64", FeatureLevels.Second), new("3f94be66", FeatureLevels.Third)];
+    [
+        new("2c7373d7", FeatureLevels.First),
+        new("d3ed8b64", FeatureLevels.Second),
+        new("3f94be66", FeatureLevels.Third),
+        new("bb074d12", FeatureLevels.Fourth),
+    ];
 
     public string Commit { get; }
 

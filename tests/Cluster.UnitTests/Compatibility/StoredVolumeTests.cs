@@ -11,6 +11,8 @@ public sealed class SecondReleaseVolumeTests() : StoredVolumeTests("d3ed8b64");
 
 public sealed class ThirdReleaseVolumeTests() : StoredVolumeTests("3f94be66");
 
+public sealed class FourthReleaseVolumeTests() : StoredVolumeTests("bb074d12");
+
 /// <summary>
 /// Opens the replicated volume that a release stored on two nodes. Restoring a snapshot needs root to set file owners,
 /// so the live upgrade test covers that.

@@ -18,8 +18,10 @@ using Xunit;
 
 namespace Cluster.UnitTests.Compatibility;
 
-/// <summary>Opens the data that 3f94be66 stored at feature level 3, on its nodes and outside them.</summary>
-public sealed class ThirdReleaseDataTests() : SecondLevelDataTests("3f94be66")
+public sealed class ThirdReleaseDataTests() : ThirdLevelDataTests("3f94be66");
+
+/// <summary>Opens what releases store from feature level 3 on, on their nodes and outside them.</summary>
+public abstract class ThirdLevelDataTests(string release) : SecondLevelDataTests(release)
 {
     [Fact]
     public void The_state_has_a_row_in_each_table_of_level_3()

@@ -3,12 +3,10 @@
 # shellcheck disable=SC2154 # $top, $out and $compiler_packages come from those files
 
 # The live upgrade test starts from this commit.
-release=3f94be66
+release=bb074d12
 
-# Sets $released_programs to a directory with the release's native programs, or to nothing if git lacks the commit.
+# Sets $released_programs to a directory with the release's native programs.
 build_released_programs() {
-    released_programs=
-    as_caller git -C "$top" cat-file -e "$release^{commit}" 2>/dev/null || return 0
     released_programs=$out/released/$release
     lock_builds
     [[ -x $released_programs/clusterd ]] || compile_release "$released_programs"
@@ -18,8 +16,9 @@ build_released_programs() {
 # compile_release DIRECTORY: the directory appears only when both programs are complete.
 compile_release() {
     local directory=$1 tree=$1.source staging=$1.new log=$1.log
+    as_caller git -C "$top" cat-file -e "$release^{commit}" || die "git lacks the release $release: fetch the full history, then try again"
     install_packages "${compiler_packages[@]}"
-    step "compiling the release $release to native code: takes about 10 minutes on two cores, once"
+    step "compiling the release $release to native code: takes about 20 minutes on two cores, once"
     as_caller rm -rf "$directory" "$tree" "$staging"
     as_caller mkdir -p "$tree" "$staging"
     as_caller git -C "$top" archive "$release" | as_caller tar -x -C "$tree"
@@ -37,7 +36,6 @@ compile_release() {
 build_released_package() {
     local tree
     build_released_programs
-    [[ -n $released_programs ]] || die "git lacks the release $release: fetch the full history, then try again"
     released_package=$released_programs.deb
     [[ ! -e $released_package ]] || return 0
     tree=$(as_caller mktemp -d)

@@ -6,11 +6,11 @@ namespace Cluster.Model;
 /// <summary>
 /// The feature level defines what the replicated state may contain. The cluster record holds the current level. The
 /// leader raises it when all managers can read the next one, and it never decreases. Code that writes something new
-/// first compares the record's level with a constant here. Levels 1 to 3 are released, and so frozen. A new
-/// stored field, enum value or table belongs to level 4:
+/// first compares the record's level with a constant here. Levels 1 to 4 are released, and so frozen. A new
+/// stored field, enum value or table belongs to level 5:
 /// <list type="number">
 /// <item>write the new data only if the cluster record is at that level: <c>view.Cluster is { FeatureLevel: >=
-/// FeatureLevels.Fourth }</c>;</item>
+/// FeatureLevels.Fifth }</c>;</item>
 /// <item>let a control loop backfill existing records when the level rises, because there is no migration step;</item>
 /// <item>read both forms, because the log keeps old entries until a snapshot replaces them.</item>
 /// </list> Control plane tests fail if anything written at a frozen level is unknown to that level's release
@@ -28,8 +28,11 @@ public static class FeatureLevels
     /// <summary>The format that commit 3f94be66 writes.</summary>
     public const int Third = 3;
 
-    /// <summary>The format that this version writes. It is not released, so it can still grow.</summary>
+    /// <summary>The format that commit bb074d12 writes.</summary>
     public const int Fourth = 4;
+
+    /// <summary>The format that this version writes. It is not released, so it can still grow.</summary>
+    public const int Fifth = 5;
 
     /// <summary>Refuses something that needs a higher level than the cluster has.</summary>
     /// <param name="what">The start of the sentence, such as "tasks cannot be moved".</param>

@@ -18,7 +18,8 @@ internal sealed record PackageVersion(Version Release, string Text)
         {
             { Major: 0, Minor: < 2 } => FeatureLevels.Second,
             { Major: 0, Minor: 2 } => FeatureLevels.Third,
-            _ => FeatureLevels.Fourth,
+            { Major: 0, Minor: 3 } => FeatureLevels.Fourth,
+            _ => FeatureLevels.Fifth,
         };
 
     /// <summary>Returns null if the text is no version.</summary>

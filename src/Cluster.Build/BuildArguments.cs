@@ -48,8 +48,9 @@ internal sealed class BuildArguments(Labels given, BuildArguments? outer)
     }
 
     /// <summary>A stage inherits the arguments of the stage that it builds on.</summary>
-    public BuildArguments Copy()
+    public BuildArguments Copy(DockerfileBudget budget)
     {
+        budget.SpendText(_values.Keys.Sum(static name => $"ARG {name}\n".Length)); // the values are shared
         BuildArguments copy = new(given, outer);
         foreach ((string name, string? value) in _values) copy._values[name] = value;
         return copy;
@@ -61,10 +62,9 @@ internal sealed class BuildArguments(Labels given, BuildArguments? outer)
     /// <param name="built">The arguments of the stages that were built; those of skipped stages count too.</param>
     public static IEnumerable<string> Unknown(Labels given, Dockerfile dockerfile, IEnumerable<BuildArguments> built)
     {
-        Words words = new(dockerfile.Escape, static _ => null);
         IEnumerable<string> written =
             dockerfile.Arguments.Concat(dockerfile.Stages.SelectMany(static stage => stage.Steps))
-            .Where(static step => step.Keyword == "ARG").SelectMany(step => words.Split(step.Text))
+            .Where(static step => step.Keyword == "ARG").SelectMany(step => Words.Split(step.Text, dockerfile.Escape))
             .Select(static word => word.Split('=')[0]);
         return given.Items.Select(static pair => pair.Key).Where(static name => !IsProxy(name))
             .Except(

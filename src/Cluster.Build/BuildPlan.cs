@@ -29,10 +29,11 @@ internal sealed class BuildPlan
         Wanted = wanted;
         Target = dockerfile.FindTarget(request.Target);
         Arguments = new BuildArguments(request.Arguments, outer: null);
-        Words = new Words(dockerfile.Escape, Arguments.ValueOf);
+        Words = new Words(dockerfile.Escape, Arguments.ValueOf, new DockerfileBudget());
         Arguments.Predefine(own, wanted ?? own, dockerfile.Stages[Target].Name);
         foreach (Instruction argument in dockerfile.Arguments)
         {
+            Words.Budget.SpendInstruction(argument.Line, argument.Text.Length);
             Arguments.Declare(argument, Words);
         }
 
@@ -58,7 +59,7 @@ internal sealed class BuildPlan
     /// <summary>The arguments before the first FROM.</summary>
     public BuildArguments Arguments { get; }
 
-    /// <summary>Expands those arguments.</summary>
+    /// <summary>Expands those arguments. Its budget is that of the whole build.</summary>
     public Words Words { get; }
 
     /// <summary>Returns null if nobody names a platform. The stage then takes any image that the node would run.</summary>
@@ -94,6 +95,7 @@ internal sealed class BuildPlan
     private BuildPlatform? FindPlatform(int stage, BuildPlatform own)
     {
         Instruction from = _dockerfile.Stages[stage].From;
+        Words.Budget.Line = from.Line;
         string named = Words.Expand(from.Flags.GetValueOrDefault("platform", ""));
         BuildPlatform? platform = Wanted;
         if (named.Length > 0)

@@ -8,7 +8,7 @@ namespace Cluster.Build;
 internal sealed record BuildScope(
     BuildRequest Request, BuildContexts Contexts, string Lease, IStepRunner Runner, IBuildClient Client)
 {
-    /// <summary>The keys of the steps that ran without the cache, each with the platform that they ran for.</summary>
+    /// <summary>The hashed keys of the steps that ran without the cache, each with the platform that they ran for.</summary>
     public Dictionary<string, BuildPlatform?> NewSteps { get; } = new(StringComparer.Ordinal);
 }
 

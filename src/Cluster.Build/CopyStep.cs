@@ -51,6 +51,9 @@ internal sealed record CopyStep(
         if (paths.Length == 0 || paths.Length + instruction.Documents.Count < 2)
             throw instruction.Wrong(
                 $"{instruction.Keyword} requires at least two arguments: a source and a destination");
+        if (paths.Length - 1 > DockerfileLimits.MaxSources)
+            throw instruction.Wrong(
+                $"{instruction.Keyword} has more than {DockerfileLimits.MaxSources} sources: copy their directory");
         string target = paths[^1], mode = Flag("chmod"), checksum = Flag("checksum");
         bool isDirectory = target is ['.'] or "" || target.EndsWith('/') || target.EndsWith("/.", StringComparison.Ordinal);
         Uri[] addresses = [.. paths[..^1].Where(Download.IsAddress).Select(address => AddressOf(address, instruction))];

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text;
 using Cluster.Build.Dockerfiles;
 using Cluster.Build.Files;
@@ -64,14 +65,17 @@ internal sealed class ImageBuild(
     {
         Stage stage = dockerfile.Stages[index];
         await BeginAsync(stage.Name, stage.From, ct);
+        DockerfileBudget budget = plan.Words.Budget;
+        budget.SpendInstruction(stage.From.Line, stage.From.Text.Length);
         string name = plan.Words.Expand(stage.Image);
         StageState? parent = _stages.GetValueOrDefault(plan.ParentOf(index));
         StageState state = new(
             index, parent?.Draft.Copy() ?? await OpenAsync(name, plan.PlatformOf(index), ct),
-            parent?.Arguments.Copy() ?? new BuildArguments(build.Request.Arguments, plan.Arguments),
+            parent?.Arguments.Copy(budget) ?? new BuildArguments(build.Request.Arguments, plan.Arguments),
             SkipsCache || build.Request.NewStages.Contains(stage.Name, StringComparer.OrdinalIgnoreCase));
+        budget.SpendText(state.Draft.MeasureLength()); // each stage keeps a copy until the build ends
         Words words =
-            new(dockerfile.Escape, key => state.Draft.Settings.VariableOf(key) ?? state.Arguments.ValueOf(key));
+            new(dockerfile.Escape, key => state.Draft.Settings.VariableOf(key) ?? state.Arguments.ValueOf(key), budget);
         if (plan.ContextOf(name) is { IsImage: false })
         {
             Instruction all = Instruction.Parse(new LogicalLine(stage.From.Line, $"COPY --from={name} / /"));
@@ -82,7 +86,7 @@ internal sealed class ImageBuild(
         if (triggers.Count > 0)
             await SayAsync($"# Executing {triggers.Count} build trigger{(triggers.Count > 1 ? "s" : "")}", ct);
         foreach (string trigger in triggers)
-            await DoAsync(Dockerfile.TriggerOf(trigger, stage.From.Line), state, words, ct);
+            await DoAsync(Dockerfile.TriggerOf(trigger, stage.From.Line, budget), state, words, ct);
         foreach (Instruction instruction in stage.Steps)
         {
             await BeginAsync(stage.Name, instruction, ct);
@@ -95,6 +99,7 @@ internal sealed class ImageBuild(
     private async Task DoAsync(Instruction instruction, StageState stage, Words words, CancellationToken ct)
     {
         StagedImage draft = stage.Draft;
+        words.Budget.SpendInstruction(instruction.Line, instruction.ToString().Length);
         BuiltLayer? layer = null;
         switch (instruction.Keyword)
         {
@@ -307,7 +312,7 @@ internal sealed class ImageBuild(
         if (plan.PlatformOf(stage.Index) is { } platform && platform != workshop.Own) dependencies.Add($"platform {platform}");
 
         // A step that the platforms share runs once even without the cache, or the next build would give another image.
-        string step = string.Join('\0', dependencies);
+        string step = Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\0', dependencies))));
         if (stage.IsNew) build.NewSteps.TryAdd(step, plan.Wanted);
         return stage.IsNew && build.NewSteps[step] == plan.Wanted
             ? cache.MakeAsync(dependencies, makeAsync, ct)

@@ -47,7 +47,7 @@ internal sealed class ImageBuilder(
         StagedImage draft = await workshop.OpenAsync($"build@{request.ImageDigest}", lease, ct);
         draft.SetParent(request.ImageDigest);
         draft.Settings.Take(request.Container);
-        Words words = new('\\', draft.Settings.VariableOf);
+        Words words = new('\\', draft.Settings.VariableOf, new DockerfileBudget());
         foreach (string change in request.Changes) draft.Settings.Apply(Instruction.Parse(new LogicalLine(1, change)), words);
         if (request.Author.Length > 0) draft.SetAuthor(request.Author);
         BuiltLayer? layer = await layers.OfContainerAsync(request.TaskId, request.IsPaused, lease, ct);

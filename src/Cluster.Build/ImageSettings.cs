@@ -16,6 +16,9 @@ internal sealed partial class ImageSettings(JsonObject settings)
     public static readonly IReadOnlyList<string> Instructions =
         ["CMD", "ENTRYPOINT", "ENV", "EXPOSE", "HEALTHCHECK", "LABEL", "ONBUILD", "SHELL", "STOPSIGNAL", "USER", "VOLUME", "WORKDIR"];
 
+    /// <summary>The index of each variable in the list <c>Env</c>. Of two with one name, the later one counts.</summary>
+    private readonly Dictionary<string, int> _variableIndexes = IndexVariables(settings);
+
     private bool _hasCommand;
 
     public string WorkingDirectory => (string?)settings["WorkingDir"] is { Length: > 0 } path ? path : "/";
@@ -24,10 +27,8 @@ internal sealed partial class ImageSettings(JsonObject settings)
 
     public IReadOnlyList<string> ShellProgram => ListOf("Shell") is { Count: > 0 } shell ? shell : ["/bin/sh", "-c"];
 
-    public IReadOnlyList<string> Variables => ListOf("Env");
-
     public string? VariableOf(string name) =>
-        Variables.LastOrDefault(line => line.StartsWith(name + "=", StringComparison.Ordinal))?[(name.Length + 1)..];
+        _variableIndexes.TryGetValue(name, out int index) ? ((string)settings["Env"]![index]!)[(name.Length + 1)..] : null;
 
     /// <summary>
     /// Returns and removes the ONBUILD triggers, so that they run only in builds based directly on this image.
@@ -44,11 +45,11 @@ internal sealed partial class ImageSettings(JsonObject settings)
         switch (instruction.Keyword)
         {
             case "CMD":
-                settings["Cmd"] = CommandOf(instruction);
+                settings["Cmd"] = CommandOf(instruction, words.Budget);
                 _hasCommand = true;
                 break;
             case "ENTRYPOINT":
-                settings["Entrypoint"] = CommandOf(instruction);
+                settings["Entrypoint"] = CommandOf(instruction, words.Budget);
                 if (!_hasCommand) settings.Remove("Cmd"); // that of the image below was for another program
                 break;
             case "ENV":
@@ -59,7 +60,11 @@ internal sealed partial class ImageSettings(JsonObject settings)
                 break;
             case "EXPOSE":
                 foreach (string port in words.Split(words.Expand(instruction.Text)).SelectMany(text => PortsOf(text, instruction)))
+                {
+                    words.Budget.SpendText($"EXPOSE {port}\n".Length);
                     MapOf("ExposedPorts")[port] = new JsonObject();
+                }
+
                 break;
             case "VOLUME":
                 foreach (string path in (instruction.List ?? words.Split(instruction.Text)).Select(words.Expand))
@@ -69,6 +74,7 @@ internal sealed partial class ImageSettings(JsonObject settings)
                 settings["User"] = words.Expand(instruction.Text);
                 break;
             case "WORKDIR":
+                words.Budget.SpendText(WorkingDirectory.Length);
                 settings["WorkingDir"] = Path.GetFullPath(words.Expand(instruction.Text), WorkingDirectory);
                 break;
             case "STOPSIGNAL":
@@ -92,12 +98,10 @@ internal sealed partial class ImageSettings(JsonObject settings)
 
     public void SetVariable(string name, string value)
     {
-        string line = $"{name}={value}";
-        List<string> lines = [.. Variables];
-        int present = lines.FindIndex(other => other.StartsWith(name + "=", StringComparison.Ordinal));
-        if (present < 0) lines.Add(line);
-        else lines[present] = line;
-        settings["Env"] = Json(lines);
+        JsonNode line = JsonValue.Create($"{name}={value}");
+        JsonArray lines = (settings["Env"] ??= new JsonArray()).AsArray();
+        if (_variableIndexes.TryAdd(name, lines.Count)) lines.Add(line);
+        else lines[_variableIndexes[name]] = line;
     }
 
     public void SetLabel(string name, string value) => MapOf("Labels")[name] = value;
@@ -122,7 +126,20 @@ internal sealed partial class ImageSettings(JsonObject settings)
     private IReadOnlyList<string> ProgramOf(Instruction instruction) =>
         instruction.List ?? [.. ShellProgram, instruction.Text];
 
-    private JsonArray CommandOf(Instruction instruction) => Json(ProgramOf(instruction));
+    private JsonArray CommandOf(Instruction instruction, DockerfileBudget budget)
+    {
+        IReadOnlyList<string> program = ProgramOf(instruction);
+        budget.SpendText(program.Count); // each command repeats the words of SHELL
+        return Json(program);
+    }
+
+    private static Dictionary<string, int> IndexVariables(JsonObject settings)
+    {
+        Dictionary<string, int> indexes = new(StringComparer.Ordinal);
+        foreach ((int index, JsonNode? line) in (settings["Env"] as JsonArray ?? []).Index())
+            if (((string?)line)?.Split('=', 2) is [var name, _]) indexes[name] = index;
+        return indexes;
+    }
 
     private static JsonObject HealthOf(Instruction instruction)
     {

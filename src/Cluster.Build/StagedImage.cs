@@ -50,6 +50,9 @@ internal sealed class StagedImage
     /// <summary>Returns an independent copy.</summary>
     public StagedImage Copy() => new(_document.DeepClone().AsObject(), Layers, DiffIds);
 
+    /// <summary>The length of the whole configuration as text, with the history.</summary>
+    public int MeasureLength() => _document.ToJsonString().Length;
+
     /// <summary>Records a step in the history, and adds its layer if it has one.</summary>
     public void Add(string step, BuiltLayer? layer, string comment = "")
     {

@@ -10,7 +10,8 @@ internal sealed partial record Dockerfile(IReadOnlyList<Instruction> Arguments, 
 {
     public static Dockerfile Parse(string text)
     {
-        (IReadOnlyList<LogicalLine> lines, char escape) = LogicalLines.Read(text);
+        DockerfileBudget budget = new();
+        (IReadOnlyList<LogicalLine> lines, char escape) = LogicalLines.Read(text, budget);
         List<Instruction> arguments = [];
         List<Stage> stages = [];
         foreach (Instruction instruction in lines.Select(Instruction.Parse))
@@ -19,7 +20,8 @@ internal sealed partial record Dockerfile(IReadOnlyList<Instruction> Arguments, 
             else if (stages.Count > 0) stages[^1].Steps.Add(instruction);
             else if (instruction.Keyword == "ARG") arguments.Add(instruction);
             else throw instruction.Wrong("no build stage in current context: it has to begin with FROM");
-            if (instruction.Keyword == "ONBUILD") TriggerOf(instruction.TextWithDocuments, instruction.Line);
+            if (instruction.Keyword == "ONBUILD") TriggerOf(instruction.TextWithDocuments, instruction.Line, budget);
+            if (stages.Count > DockerfileLimits.MaxStages) throw instruction.Wrong($"there are more than {DockerfileLimits.MaxStages} stages");
         }
 
         return stages.Count > 0 ? new Dockerfile(arguments, stages, escape)
@@ -27,12 +29,14 @@ internal sealed partial record Dockerfile(IReadOnlyList<Instruction> Arguments, 
     }
 
     /// <summary>Parses an ONBUILD trigger, which runs when another build uses the image as its base.</summary>
-    public static Instruction TriggerOf(string text, int line)
+    public static Instruction TriggerOf(string text, int line, DockerfileBudget budget)
     {
+        budget.Line = line;
+        budget.SpendText(text.Length);
         string[] lines = text.Split('\n');
         int last = 0;
         LogicalLine first = new(line, lines[0]);
-        Instruction trigger = Instruction.Parse(first with { Documents = HereDocument.Read(first, lines, ref last) });
+        Instruction trigger = Instruction.Parse(first with { Documents = HereDocument.Read(first, lines, ref last, budget) });
         return trigger.Keyword is not ("ONBUILD" or "FROM" or "MAINTAINER") ? trigger
             : throw Instruction.Wrong(line, $"{trigger.Keyword} isn't allowed as an ONBUILD trigger");
     }
@@ -64,25 +68,28 @@ internal sealed partial record Dockerfile(IReadOnlyList<Instruction> Arguments, 
         // Returns the ONBUILD instructions of a stage, which run in the stages that build on it.
         IEnumerable<Instruction> TriggersOf(int index) => index < 0 ? [] : Stages[index].Steps
             .Where(static step => step.Keyword == "ONBUILD")
-            .Select(static step => TriggerOf(step.TextWithDocuments, step.Line));
+            .Select(step => TriggerOf(step.TextWithDocuments, step.Line, outer.Budget));
 
         void Visit(int index)
         {
             if (index < 0 || needed.Contains(index)) return;
             Stage stage = Stages[index];
             if (!begun.Add(index)) throw stage.From.Wrong($"circular dependency detected on stage: {stage.Name}");
+            outer.Budget.Line = stage.From.Line;
             string image = outer.Expand(stage.Image);
             int parent = isReplaced(image) ? -1 : FindBase(image, index);
             SortedSet<int> used = [parent];
+            bool hasVariable = false;
             foreach (Instruction step in TriggersOf(parent).Concat(stage.Steps))
                 foreach (string from in step.All("from").Concat(RunMount.OriginsOf(step)))
                 {
-                    // The value of a variable is known only when the step runs: it may name any earlier stage.
-                    if (from.Contains('$')) used.UnionWith(Enumerable.Range(0, index));
+                    if (from.Contains('$')) hasVariable = true;
                     else if (outer.Expand(from) is { Length: > 0 } name && !isReplaced(name))
                         used.Add(FindOrigin(name, index));
                 }
 
+            // The value of a variable is known only when the step runs: it may name any earlier stage.
+            if (hasVariable) used.UnionWith(Enumerable.Range(0, index));
             foreach (int other in used) Visit(other);
             needed.Add(index);
         }

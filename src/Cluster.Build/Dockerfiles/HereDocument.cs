@@ -19,7 +19,7 @@ internal sealed partial record HereDocument(string Marker, string Name, string B
     /// <param name="instruction">The instruction, with its keyword.</param>
     /// <param name="lines">All lines of the Dockerfile.</param>
     /// <param name="last">The index of the instruction's last line; afterwards that of the last line read.</param>
-    public static IReadOnlyList<HereDocument> Read(LogicalLine instruction, string[] lines, ref int last)
+    public static IReadOnlyList<HereDocument> Read(LogicalLine instruction, string[] lines, ref int last, DockerfileBudget budget)
     {
         List<HereDocument> documents = [];
         if (!TakesDocuments().IsMatch(instruction.Text)) return documents;
@@ -28,8 +28,11 @@ internal sealed partial record HereDocument(string Marker, string Name, string B
             string name = match.Groups["name"].Value;
             bool stripsTabs = StripsTabs(match.Value);
             int end = Array.FindIndex(lines, last + 1, line => (stripsTabs ? line.TrimStart('\t') : line) == name);
+            if (end < 0) budget.SpendText(lines.Length - last); // each failed search reads the rest of the file
             if (end < 0 && match.Value.Contains(' ')) continue; // a shift, as in $(( 1 << bits ))
             if (end < 0) throw Instruction.Wrong(instruction.Number, $"unterminated heredoc: no line reads {name}");
+            if (documents.Count == DockerfileLimits.MaxDocuments)
+                throw Instruction.Wrong(instruction.Number, $"there are more than {DockerfileLimits.MaxDocuments} here-documents in one instruction");
             StringBuilder body = new();
             foreach (string line in lines.AsSpan((last + 1)..end)) body.Append(line).Append('\n');
             documents.Add(new HereDocument(match.Value, name, body.ToString()));

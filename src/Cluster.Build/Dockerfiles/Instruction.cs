@@ -77,7 +77,9 @@ internal sealed partial record Instruction(int Line, string Keyword, IReadOnlyDi
         List<string> written = [];
         while (rest.StartsWith("--", StringComparison.Ordinal))
         {
-            written.Add(new Words('\\', static _ => null).Split(rest)[0][2..]);
+            if (written.Count == DockerfileLimits.MaxFlags)
+                throw Wrong(line.Number, $"{keyword} has more than {DockerfileLimits.MaxFlags} flags");
+            written.Add(Words.Split(rest, '\\').First()[2..]);
             string[] flag = written[^1].Split('=', 2);
             if (!known.Contains(flag[0], StringComparer.Ordinal))
                 throw Wrong(line.Number, $"{keyword} does not support the flag --{flag[0]}");

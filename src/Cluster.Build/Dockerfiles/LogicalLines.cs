@@ -15,7 +15,7 @@ internal static partial class LogicalLines
     /// <summary>
     /// Also returns the escape and continuation character, which a directive at the top of the file may change.
     /// </summary>
-    public static (IReadOnlyList<LogicalLine> Lines, char Escape) Read(string text)
+    public static (IReadOnlyList<LogicalLine> Lines, char Escape) Read(string text, DockerfileBudget budget)
     {
         List<LogicalLine> lines = [];
         StringBuilder current = new();
@@ -39,7 +39,8 @@ internal static partial class LogicalLines
             current.Append(continues ? end[..^1] : line);
             if (continues) continue;
             LogicalLine whole = new(begin, current.ToString().Trim());
-            lines.Add(whole with { Documents = HereDocument.Read(whole, written, ref index) });
+            budget.SpendInstruction(whole.Number, whole.Text.Length);
+            lines.Add(whole with { Documents = HereDocument.Read(whole, written, ref index, budget) });
             current.Clear();
         }
 
@@ -56,6 +57,6 @@ internal static partial class LogicalLines
     private static char EscapeOf(string value, int line) => value is "\\" or "`" ? value[0]
         : throw Instruction.Wrong(line, $"the escape character can be \\ or `, not '{value}'");
 
-    [GeneratedRegex(@"^#\s*(?<name>[a-zA-Z][a-zA-Z0-9]*)\s*=\s*(?<value>.+?)\s*$")]
+    [GeneratedRegex(@"^#\s*(?<name>[a-zA-Z][a-zA-Z0-9]*)\s*=\s*(?<value>\S(.*\S)?)")]
     private static partial Regex Directive();
 }

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using static Cluster.Build.Dockerfiles.DockerfileLimits;
 
 namespace Cluster.Build.Dockerfiles;
 
@@ -8,17 +9,20 @@ namespace Cluster.Build.Dockerfiles;
 /// </summary>
 /// <param name="escape">The character that makes the next one literal.</param>
 /// <param name="valueOf">Returns a variable's value, or null if it is unset.</param>
-internal sealed class Words(char escape, Func<string, string?> valueOf)
+internal sealed class Words(char escape, Func<string, string?> valueOf, DockerfileBudget budget)
 {
     /// <summary>The operations that may follow a name in braces, each before its own prefixes.</summary>
     private static readonly string[] Operations = [":-", ":+", ":?", "-", "+", "?", "##", "#", "%%", "%", "//", "/"];
 
     private static readonly TimeSpan PatternTimeout = TimeSpan.FromSeconds(1);
 
+    public DockerfileBudget Budget => budget;
+
+    public IReadOnlyList<string> Split(string text) => [.. Split(text, escape)];
+
     /// <summary>Splits at unquoted whitespace, leaving quotes and variables in place.</summary>
-    public IReadOnlyList<string> Split(string text)
+    public static IEnumerable<string> Split(string text, char escape)
     {
-        List<string> words = [];
         StringBuilder word = new();
         char quote = '\0';
         for (int i = 0; i < text.Length; i++)
@@ -26,7 +30,7 @@ internal sealed class Words(char escape, Func<string, string?> valueOf)
             char c = text[i];
             if (quote == '\0' && char.IsWhiteSpace(c))
             {
-                if (word.Length > 0) words.Add(word.ToString());
+                if (word.Length > 0) yield return word.ToString();
                 word.Clear();
                 continue;
             }
@@ -37,8 +41,7 @@ internal sealed class Words(char escape, Func<string, string?> valueOf)
             else if (quote == '\0' && c is '\'' or '"') quote = c;
         }
 
-        if (word.Length > 0) words.Add(word.ToString());
-        return words;
+        if (word.Length > 0) yield return word.ToString();
     }
 
     /// <summary>
@@ -67,7 +70,7 @@ internal sealed class Words(char escape, Func<string, string?> valueOf)
     public string Expand(string text)
     {
         int at = 0;
-        return Expand(text, ref at, ends: "");
+        return Expand(text, ref at, ends: "", depth: 0);
     }
 
     /// <summary>
@@ -79,44 +82,47 @@ internal sealed class Words(char escape, Func<string, string?> valueOf)
         for (int at = 0; at < text.Length; at++)
         {
             if (text.AsSpan(at) is ['\\', '$' or '\\', ..]) result.Append(text[++at]);
-            else if (text[at] == '$') result.Append(Variable(text, ref at));
+            else if (text[at] == '$') result.Append(Variable(text, ref at, depth: 1));
             else result.Append(text[at]);
         }
 
-        return result.ToString();
+        return Finish(result);
     }
 
-    private string Expand(string text, ref int at, string ends)
+    /// <param name="depth">How many variables enclose the text.</param>
+    private string Expand(string text, ref int at, string ends, int depth)
     {
         StringBuilder result = new();
         char quote = '\0';
         for (; at < text.Length; at++)
         {
             char c = text[at];
-            if (ends.Contains(c) && quote == '\0') return result.ToString();
+            if (ends.Contains(c) && quote == '\0') return Finish(result);
             if (c == quote) quote = '\0';
             else if (quote == '\0' && c is '\'' or '"') quote = c;
             else if (quote == '\'') result.Append(c);
-            else if (c == '$') result.Append(Variable(text, ref at));
+            else if (c == '$') result.Append(Variable(text, ref at, depth + 1));
             else if (c != escape || at + 1 == text.Length) result.Append(c);
             else if (quote == '"' && text[at + 1] is not ('"' or '$') && text[at + 1] != escape) result.Append(c);
             else result.Append(text[++at]);
         }
 
-        return quote == '\0' && ends.Length == 0 ? result.ToString()
+        return quote == '\0' && ends.Length == 0 ? Finish(result)
             : throw Wrong("unexpected end of statement while looking for matching "
                 + $"{(quote == '\0' ? ends[^1] : quote)} in '{text}'");
     }
 
     /// <param name="at">The index of the dollar sign; on return, that of the variable's last character.</param>
-    private string Variable(string text, ref int at)
+    private string Variable(string text, ref int at, int depth)
     {
+        if (depth > MaxNesting) throw budget.Wrong($"variables are nested more than {MaxNesting} deep");
         bool isBraced = at + 1 < text.Length && text[at + 1] == '{';
         int begin = at + (isBraced ? 2 : 1), after = begin;
         while (after < text.Length && (char.IsAsciiLetterOrDigit(text[after]) || text[after] == '_')) after++;
         string name = text[begin..after];
         if (!isBraced && name.Length == 0) return "$";
         string? value = valueOf(name);
+        budget.SpendText(value?.Length ?? 0);
         at = after - 1;
         if (!isBraced) return value ?? "";
         string? operation = text.AsSpan(after) is ['}', ..] ? ""
@@ -125,12 +131,12 @@ internal sealed class Words(char escape, Func<string, string?> valueOf)
             throw Wrong($"unsupported modifier in substitution '{text}': "
                 + $"after the name write }} or one of {string.Join(' ', Operations)}");
         at = after + operation.Length;
-        string word = operation.Length == 0 ? "" : Expand(text, ref at, ends: operation[0] == '/' ? "/}" : "}");
+        string word = operation.Length == 0 ? "" : Expand(text, ref at, ends: operation[0] == '/' ? "/}" : "}", depth);
         string replacement = "";
         if (text[at] == '/')
         {
             at++;
-            replacement = Expand(text, ref at, ends: "}");
+            replacement = Expand(text, ref at, ends: "}", depth);
         }
 
         bool isSet = operation is [':', _] ? !string.IsNullOrEmpty(value) : value is not null;
@@ -140,17 +146,39 @@ internal sealed class Words(char escape, Func<string, string?> valueOf)
             "-" => isSet ? value : word,
             "+" => isSet ? word : "",
             "?" when !isSet => throw Wrong($"{name}: {(word.Length > 0 ? word : "is not set")}"),
-            "#" or "##" => Pattern("^", word, "", operation).Replace(value, "", 1),
-            "%" or "%%" => Pattern("", word, @"\z", operation).Replace(value, "", 1),
+            "#" or "##" => Replace(value, Pattern("^", word, "", operation), "", count: 1),
+            "%" or "%%" => Replace(value, Pattern("", word, @"\z", operation), "", count: 1),
             "/" or "//" when word.Length > 0 =>
-                Pattern("", word, "", operation).Replace(value, _ => replacement, operation == "/" ? 1 : -1),
+                Replace(value, Pattern("", word, "", operation), replacement, count: operation == "/" ? 1 : -1),
             _ => value,
         };
     }
 
-    /// <summary>A pattern of the shell. A single # or % takes the shortest match, and the others the longest.</summary>
-    private static Regex Pattern(string before, string pattern, string after, string operation)
+    private string Finish(StringBuilder value) => value.Length <= MaxValueLength ? value.ToString()
+        : throw budget.Wrong($"a value is longer than {MaxValueLength >> 20} MiB with its variables: keep large data in files");
+
+    /// <param name="count">How many matches to replace; negative: all.</param>
+    private string Replace(string value, Regex pattern, string replacement, int count)
     {
+        try
+        {
+            return pattern.Replace(value, _ =>
+            {
+                budget.SpendText(replacement.Length);
+                return replacement;
+            }, count);
+        }
+        catch (RegexMatchTimeoutException)
+        {
+            throw budget.Wrong($"a pattern takes more than {PatternTimeout.TotalSeconds} s to match: write it with fewer *");
+        }
+    }
+
+    /// <summary>A pattern of the shell. A single # or % takes the shortest match, and the others the longest.</summary>
+    private Regex Pattern(string before, string pattern, string after, string operation)
+    {
+        if (pattern.Length > MaxPatternLength) throw budget.Wrong($"a pattern is longer than {MaxPatternLength} characters");
+        budget.SpendPattern();
         string any = operation is "#" or "%" ? ".*?" : ".*";
         string body =
             string.Concat(pattern.Select(c => c switch { '*' => any, '?' => ".", _ => Regex.Escape($"{c}") }));

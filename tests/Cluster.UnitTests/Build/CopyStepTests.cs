@@ -119,7 +119,7 @@ public sealed class CopyStepTests : IDisposable
     private static CopyStep Read(string line) => CopyStep.Read(
         Dockerfile.Parse("FROM x\n" + line).Stages[0].Steps[0],
         new ImageSettings(new JsonObject { ["WorkingDir"] = "/app" }),
-        new Words('\\', static name => name == "MODE" ? "750" : null));
+        new Words('\\', static name => name == "MODE" ? "750" : null, new DockerfileBudget()));
 
     private string Write(string line) => string.Join(' ', Entries(line).Select(static entry => entry.EntryType switch
     {

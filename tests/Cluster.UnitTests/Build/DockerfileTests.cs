@@ -88,7 +88,7 @@ public sealed class DockerfileTests
         List<Instruction> steps = Dockerfile.Parse($"FROM x\n{run}\nCMD y").Stages[0].Steps;
         Assert.Equal((expected, null, "CMD y"), (steps[0].ShellText, steps[0].Script, steps[1].ToString()));
         Instruction trigger = Dockerfile.Parse($"FROM x\nONBUILD {run}").Stages[0].Steps[0];
-        Assert.Equal(expected, Dockerfile.TriggerOf(trigger.TextWithDocuments, 1).ShellText);
+        Assert.Equal(expected, Dockerfile.TriggerOf(trigger.TextWithDocuments, 1, new DockerfileBudget()).ShellText);
     }
 
     [Theory]
@@ -133,9 +133,9 @@ public sealed class DockerfileTests
         outer.Predefine(new("amd64"), new("arm", "v6"), "");
         outer.Declare(Instruction.Parse(new LogicalLine(1, "ARG TARGETARCH")), NewWords());
         stage.Declare(Instruction.Parse(new LogicalLine(1, "ARG TARGETARCH TARGETVARIANT TARGETPLATFORM BUILDPLATFORM")), NewWords());
-        Assert.Equal(["BUILDPLATFORM=linux/amd64", "TARGETARCH=arm", "TARGETPLATFORM=linux/arm/v6", "TARGETVARIANT=v6"], stage.Copy().Env);
+        Assert.Equal(["BUILDPLATFORM=linux/amd64", "TARGETARCH=arm", "TARGETPLATFORM=linux/arm/v6", "TARGETVARIANT=v6"], stage.Copy(new DockerfileBudget()).Env);
     }
 
     private static Words NewWords() =>
-        new('\\', static name => name switch { "B" => "1", "E" => "", "V" => "v1.2.3", _ => null });
+        new('\\', static name => name switch { "B" => "1", "E" => "", "V" => "v1.2.3", _ => null }, new DockerfileBudget());
 }

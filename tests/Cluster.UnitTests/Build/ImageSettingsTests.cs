@@ -61,7 +61,7 @@ public sealed class ImageSettingsTests
     private void Apply(params string[] lines)
     {
         ImageSettings settings = new(_json);
-        Words words = new('\\', settings.VariableOf);
+        Words words = new('\\', settings.VariableOf, new DockerfileBudget());
         foreach (string line in lines) settings.Apply(Instruction.Parse(new LogicalLine(1, line)), words);
     }
 }

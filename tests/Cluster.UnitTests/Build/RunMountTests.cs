@@ -102,6 +102,6 @@ public sealed class RunMountTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     private static RunMount Read(string text) => RunMount.AllOf(
-        Instruction.Parse(new LogicalLine(1, $"RUN --mount={text} make")), new Words('\\', static _ => "npm"),
+        Instruction.Parse(new LogicalLine(1, $"RUN --mount={text} make")), new Words('\\', static _ => "npm", new DockerfileBudget()),
         "/app")[0];
 }

@@ -111,7 +111,7 @@ internal sealed class ServiceMounts(VolumeSection declared, SourceFiles files, S
         if (bind["create_host_path"].Flag() ?? type == MountType.Bind)
             mount = WithDirectory(source, mount, source.Text() is { Length: > 0 } path ? path : "/");
         if (bind["selinux"].IsPresent) bind["selinux"].Warn(NoSelinux);
-        bind["recursive"].Parse(CheckRecursive);
+        bind["recursive"].Parse(text => CheckRecursive(text, mount.ReadOnly));
         map["consistency"].Choice(("consistent", true), ("cached", true), ("delegated", true));
         bind.Done();
         volume.Done();
@@ -134,14 +134,15 @@ internal sealed class ServiceMounts(VolumeSection declared, SourceFiles files, S
         _ => ClusterError.Invalid($"'{text}' is not allowed: volume, bind, tmpfs, image, cluster"),
     };
 
-    /// <summary>Submounts are always included, and are writable if they are writable on the node.</summary>
-    private static Result<bool> CheckRecursive(string text) => text switch
+    /// <summary>Submounts are always included, and are read-only if the mount is.</summary>
+    private static Result<bool> CheckRecursive(string text, bool isReadOnly) => text switch
     {
-        "enabled" or "writable" => true,
         "disabled" => ClusterError.Invalid("submounts are always included: bind directories that have no submounts"),
-        "readonly" => ClusterError.Invalid(
-            "submounts stay as writable as on the node: bind them separately with read_only: true, and leave this out"),
-        _ => ClusterError.Invalid($"'{text}' is not allowed: enabled, writable"),
+        "writable" when isReadOnly => ClusterError.Invalid(
+            "the submounts of a read-only mount are read-only: bind the writable ones separately, and leave this out"),
+        "readonly" when !isReadOnly => ClusterError.Invalid("readonly needs read_only: true"),
+        "enabled" or "writable" or "readonly" => true,
+        _ => ClusterError.Invalid($"'{text}' is not allowed: enabled, readonly, writable"),
     };
 
     private string SourceOf(Field field, bool isPath, string source)

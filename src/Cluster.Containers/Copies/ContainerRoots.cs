@@ -112,7 +112,7 @@ internal sealed class ContainerRoots(
         using (SafeFileHandle place = Open()) Interop.Mount(mount.Source, Interop.PathOf(place), "", Interop.MsBind | Interop.MsRecursive, "");
         if (!mount.Options.Contains("ro", StringComparer.Ordinal)) return;
         using SafeFileHandle mounted = Open();
-        Interop.Mount("", Interop.PathOf(mounted), "", Interop.MsBind | Interop.MsRemount | Interop.MsReadOnly, "");
+        Interop.MakeReadOnly(mounted);
 
         SafeFileHandle Open() => Interop.OpenInRoot(root, "." + mount.Destination, Interop.OpenPath)
             ?? throw new IOException($"{mount.Destination} of the container cannot be mounted");

@@ -10,11 +10,13 @@ namespace Cluster.Containers.Doctor;
 internal static partial class RuntimePrograms
 {
     private const string Runc = "runc";
-    private const string RuncFix = "install runc 1.0 or newer: 'apt-get install --reinstall runc'";
+    private const string RuncFix = "install runc 1.1 or newer: 'apt-get install --reinstall runc'";
     private const string ContainerdFix = "install containerd 1.6 or newer: 'apt-get install --reinstall containerd'";
 
     private static readonly Version MinContainerd = new(1, 6);
-    private static readonly Version MinRunc = new(1, 0);
+
+    /// <summary>Earlier versions ignore <c>rro</c>, and leave the submounts of a read-only mount writable.</summary>
+    private static readonly Version MinRunc = new(1, 1);
 
     /// <param name="containerd">The name or path of containerd.</param>
     public static Finding? FindMissing(string containerd)

@@ -13,7 +13,7 @@ internal static partial class Interop
     private const int NoSuchFile = 2, InvalidArgument = 22;
 
     private const long OpenTree = 428, MoveMount = 429, SetMountAttributes = 442;
-    private const int CloneTree = 1, FromHandle = 0x4, Beneath = 0x200;
+    private const int CloneTree = 1, FromHandle = 0x4, Beneath = 0x200, WholeTree = 0x8000;
 
     /// <summary>
     /// Gives the calling thread its own mount namespace and working directory. The thread must exit afterwards and
@@ -76,6 +76,14 @@ internal static partial class Interop
         const string mode = "mode=0755";
         if (mount("tmpfs", target, "tmpfs", flags, mode + ",noswap") == 0 || mount("ramfs", target, "ramfs", flags, mode) == 0) return;
         Mount("tmpfs", target, "tmpfs", flags, mode);
+    }
+
+    /// <summary>Makes a mount read-only, and all mounts below it.</summary>
+    public static void MakeReadOnly(SafeFileHandle mounted)
+    {
+        MountAttributes attributes = new() { Set = MsReadOnly };
+        nuint size = (nuint)Marshal.SizeOf<MountAttributes>();
+        if (mount_setattr(SetMountAttributes, mounted, "", EmptyPath | WholeTree, ref attributes, size) != 0) throw Failure("make a mount read-only");
     }
 
     /// <summary>Stops mount propagation at the target. Succeeds if nothing is mounted there.</summary>

@@ -153,7 +153,13 @@ internal static class OciSpecBuilder
         List<OciMount> mounts =
             [.. DefaultMounts.For(input.Plan.Container.Privileges).Where(mount =>
                 !given.Exists(other => other.Destination.Equals(mount.Destination, StringComparison.Ordinal)))];
-        mounts.AddRange(given.OrderBy(mount => mount.Destination.Count(c => c == '/')));
+        mounts.AddRange(given.OrderBy(mount => mount.Destination.Count(c => c == '/')).Select(WithReadOnlySubmounts));
         return mounts;
     }
+
+    /// <summary>For runc, <c>ro</c> covers only the top of a recursive bind mount, and <c>rro</c> all that is mounted below.</summary>
+    private static OciMount WithReadOnlySubmounts(OciMount mount) =>
+        mount.Options.Contains("rbind") && mount.Options.LastOrDefault(static option => option is "ro" or "rw") == "ro"
+            ? mount with { Options = [.. mount.Options, "rro"] }
+            : mount;
 }

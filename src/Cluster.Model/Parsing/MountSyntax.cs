@@ -17,7 +17,7 @@ public static class MountSyntax
     private static readonly Dictionary<string, string> Refused = new(StringComparer.Ordinal)
     {
         ["bind-nonrecursive"] = "submounts of the source are always included",
-        ["bind-recursive"] = "submounts of the source are always included, and readonly applies only to the source itself",
+        ["bind-recursive"] = "submounts of the source are always included, and readonly applies to them too: leave it out",
         ["consistency"] = "it is for Docker on a Mac, and has no effect on Linux: leave it out",
     };
 

@@ -56,6 +56,9 @@ public sealed class ComposeErrorTests
     [InlineData(
         "volumes: [{type: bind, source: /x, target: /x, bind: {recursive: disabled}}]",
         "services.web.volumes[0].bind.recursive: submounts are always included: bind directories that have no submounts")]
+    [InlineData(
+        "volumes: [{type: bind, source: /x, target: /x, read_only: true, bind: {recursive: writable}}]",
+        "services.web.volumes[0].bind.recursive: the submounts of a read-only mount are read-only: bind the writable ones separately")]
     [InlineData("volumes: [{type: volume, source: data, target: data}]", "services.web: mount target 'data' is not an absolute path")]
     [InlineData("ports: ['80x']", "services.web.ports[0]: '80x' is not a port")]
     [InlineData("ports: [{published: 80}]", "services.web.ports[0]: target is missing")]

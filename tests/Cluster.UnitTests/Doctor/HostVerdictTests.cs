@@ -132,7 +132,7 @@ public sealed class HostVerdictTests
 
     [Theory]
     [InlineData(0, "runc version 1.1.5+ds1\nspec: 1.0.2", "ok")]
-    [InlineData(0, "runc version 0.1.1", "failure")]
+    [InlineData(0, "runc version 1.0.3", "failure")]
     [InlineData(0, "crun version 0.17", "ok")]
     [InlineData(127, "", "obstacle")]
     public void Judges_runc(int exitCode, string output, string expected) =>

@@ -154,6 +154,17 @@ public sealed class OciSpecBuilderTests
         Assert.NotNull(SpecFixture.Build(SpecFixture.Container with { Privileges = own with { HasAll = true } }).Linux.Seccomp);
     }
 
+    [Theory]
+    [InlineData("rbind rprivate ro", true)]
+    [InlineData("rw rbind ro rslave", true)]
+    [InlineData("rbind rprivate rw", false)]
+    [InlineData("ro rbind rw", false)]
+    public void A_read_only_bind_mount_is_read_only_throughout(string options, bool isReadOnly)
+    {
+        OciSpecInput input = SpecFixture.Input(SpecFixture.Container) with { Mounts = [new OciMount("/host", "bind", "/", options.Split(' '))] };
+        Assert.Equal(isReadOnly, OciSpecBuilder.Build(input).Mounts.Single(mount => mount.Destination == "/host").Options.Contains("rro"));
+    }
+
     [Fact]
     public void Takes_all_fences_away_from_a_privileged_container_and_some_from_others()
     {

@@ -36,8 +36,7 @@ secrets: {a: {driver: vault, driver_opts: {path: x}, name: a}}
 # refuses 10: services.a.cpu_rt_period: cpu_rt_period is not supported: real-time CPU scheduling is not supported
 # refuses 11: services.a.cpu_rt_runtime: cpu_rt_runtime is not supported: real-time CPU scheduling is not supported
 # refuses 12: services.a.credential_spec: credential_spec is not supported: credential specs apply only to Windows containers
-# refuses 15: services.a.volumes[0].bind.recursive: submounts stay as writable as on the node: bind them separately with read_only: true, and leave
-#    this out
+# refuses 15: services.a.volumes[0].bind.recursive: readonly needs read_only: true
 # refuses 18: services.a.volumes[3]: unknown option 'U': you can use ro, rw, nocopy and the propagations rprivate, private, rshared, shared, rslave
 #    and slave
 # refuses 21: services.b.runtime: 'nvidia' is not allowed: containers run with runc; gpus: all gives them the GPUs

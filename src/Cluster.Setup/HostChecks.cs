@@ -164,7 +164,7 @@ internal sealed class HostChecks(CliContext context, SshHosts ssh, SetupOptions 
         {
             throw new CliException(
                 $"{e.Message}, but /var/lib/cluster has the keys of a node, perhaps of another cluster: "
-                    + "start clusterd there, or remove them with 'apt purge cluster'"
+                    + "start clusterd there, and run 'cluster node leave --force' to remove them"
             );
         }
     }

@@ -4,6 +4,7 @@ using Xunit;
 namespace Cluster.LabTests.Packages;
 
 /// <summary>What <c>apt purge</c> leaves of a node's state, which is in memory here: the package's own script on it, without the package.</summary>
+[Trait("Suite", "hosts")]
 public sealed class PurgeTests
 {
     private static readonly string Script = Path.Combine(Path.GetDirectoryName(Lab.Script)!, "debian", "postrm");
@@ -12,7 +13,8 @@ public sealed class PurgeTests
     [InlineData("volumes/data/row volumes/.about-data", "volumes/.about-data volumes/data/row", true)]
     [InlineData("volumes/.anonymous-x-0/row", "volumes/bf620756c99e017810ab193381471c7519f39779b7a8bad8b60a74fc8d2cca7c/row", true)]
     [InlineData("", "", false)]
-    public async Task Keeps_volumes_alone_and_says_where(string volumes, string kept, bool isSaid)
+    [InlineData("node/keys raft/1/log volumes/data/row", "containerd/image node/keys raft/1/log volumes/data/row", false)]
+    public async Task Keeps_volumes_and_says_where_and_keeps_all_of_a_node_that_has_not_left(string files, string kept, bool isSaid)
     {
         using var limit = new CancellationTokenSource(Eventually.Patience, TimeProvider.System);
         var script = $$"""
@@ -22,7 +24,7 @@ public sealed class PurgeTests
             printf '#!/bin/sh\n' | tee /var/lib/bin/deb-systemd-helper >/var/lib/bin/systemctl
             chmod +x /var/lib/bin/*
             cd /var/lib/cluster
-            for file in node/keys raft/1/log containerd/image {{volumes}}; do mkdir -p "${file%/*}"; echo x >$file; done
+            for file in containerd/image {{files}}; do mkdir -p "${file%/*}"; echo x >$file; done
             PATH=/var/lib/bin:$PATH sh '{{Script}}' purge
             if [ -d /var/lib/cluster ]; then cd /var/lib/cluster; find . -type f -printf 'left %P\n' | sort; fi
             """;

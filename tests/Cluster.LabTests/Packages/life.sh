@@ -102,6 +102,15 @@ start
 soon runs
 cluster volume create kept
 echo precious >"$(cluster volume inspect --format '{{.Mountpoint}}' kept)/row"
+node=$(cluster info --format '{{.NodeID}}')
+said=$(apt purge cluster)
+[[ $said == *'has not left its cluster'* ]] || fail "purging a member does not say what stays: $said"
+
+apt install ./cluster.deb
+start
+soon runs
+[[ $(cluster info --format '{{.NodeID}}') == "$node" ]] || fail "purging a member took its identity"
+cluster node leave --force
 said=$(apt purge cluster)
 [[ -z $(processes) ]] || fail "still runs after purging: $(processes)"
 [[ $said == *'stay in /var/lib/cluster/volumes'* ]] || fail "purging does not say where volumes are: $said"

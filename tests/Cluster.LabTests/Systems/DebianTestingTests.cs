@@ -4,7 +4,8 @@ using Xunit.Abstractions;
 
 namespace Cluster.LabTests.Systems;
 
-/// <summary>A cluster on the nftables, runc and containerd of Debian testing, which replaces that of Debian 12 under it.</summary>
+/// <summary>A cluster on the nftables, runc and containerd of Debian testing, which replaces that of Debian 12 under it, and back.</summary>
+[Trait("Suite", "setup")]
 public sealed class DebianTestingTests(OwnProgramsLabFixture fixture, ITestOutputHelper output)
     : IClassFixture<OwnProgramsLabFixture>
 {
@@ -13,13 +14,12 @@ public sealed class DebianTestingTests(OwnProgramsLabFixture fixture, ITestOutpu
     private const int Port = 8081;
 
     [Fact]
-    public async Task Runs_services_through_an_upgrade_of_containerd()
+    public async Task Runs_services_through_an_upgrade_and_a_downgrade_of_containerd()
     {
         using CancellationTokenSource download = new(TimeSpan.FromMinutes(15));
         await HostPrograms.RunAsync(["testing", fixture.Location], download.Token);
         await fixture.RunAsync(output, async (lab, ct) =>
         {
-            await lab.SetHeartbeatAsync("60s", ct);
             (await lab.ClusterAsync(["network", "create", "--driver", "overlay", "inner"], ct)).OrThrow();
             await CreateAsync(lab, "web", Worker, [$"--publish={Port}:80", "--route=shop.test,port=80,tls=off"], ct);
             await CreateAsync(lab, "client", Manager, [], ct);
@@ -39,6 +39,7 @@ public sealed class DebianTestingTests(OwnProgramsLabFixture fixture, ITestOutpu
                 Assert.StartsWith("No differences found", verified.Output, StringComparison.Ordinal);
             }
 
+            await DowngradeContainerdAsync(lab, ct);
             (await lab.ClusterAsync(["service", "rm", "web", "client"], ct)).OrThrow();
             await SucceedsAsync(lab, Manager, ["cluster", "network", "rm", "inner"], ct);
         });
@@ -73,6 +74,22 @@ public sealed class DebianTestingTests(OwnProgramsLabFixture fixture, ITestOutpu
 
         await lab.StartAsync(Worker, ct);
         Assert.Equal("started", (await lab.ClusterAsync(Worker, run, ct)).OrThrow().Output);
+    }
+
+    /// <summary>As apt does when Docker is uninstalled: the distribution's package replaces Docker's newer one.</summary>
+    private async Task DowngradeContainerdAsync(Lab lab, CancellationToken ct)
+    {
+        await HostPrograms.RunAsync(["downgrade", fixture.Location], ct);
+        foreach (string host in lab.Hosts)
+        {
+            string[] run = ["run", "--rm", "--entrypoint=echo", "lab/web:1", "started"];
+            Assert.Equal("started", (await lab.ClusterAsync(host, run, ct)).OrThrow().Output);
+            Assert.Contains(" 1.6.", await ContainerdOfAsync(lab, host, ct), StringComparison.Ordinal);
+        }
+
+        await AssertServesAsync(lab, ct);
+        (await lab.ClusterAsync(["service", "update", "--quiet", "--force", "web"], ct)).OrThrow();
+        await AssertServesAsync(lab, ct);
     }
 
     private async Task AssertVersionsAsync(Lab lab, CancellationToken ct)

@@ -7,6 +7,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Systems;
 
 /// <summary>The only manager starts once with a clock far ahead. That moves cluster time for good, so it shares no lab.</summary>
+[Trait("Suite", "setup")]
 public sealed partial class WrongClockTests(OwnProgramsLabFixture fixture, ITestOutputHelper output)
     : IClassFixture<OwnProgramsLabFixture>
 {

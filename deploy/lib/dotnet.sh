@@ -28,12 +28,17 @@ find_dotnet() {
 # That includes the versions of compiler and runtime. What nobody has used for three days goes. An empty value disables the cache.
 compiler_cache=$out/compiled
 
-# build_as_caller ARGUMENT…: 'dotnet build'. The compiler's own settings suit one that runs all day on many cores; for one build on few,
-# its profiling, its own second compilation and its many small collections are about half of the time.
+# build_as_caller ARGUMENT…: 'dotnet build'.
 build_as_caller() {
     [[ ! -d $compiler_cache ]] || find "$compiler_cache" -name last-used -mtime +2 -printf '%h\0' | xargs -0r rm -rf
+    with_compiler_settings build "$@"
+}
+
+# with_compiler_settings ARGUMENT…: 'dotnet'. The compiler's own settings suit one that runs all day on many cores; for one build on few,
+# its profiling, its own second compilation and its many small collections are about half of the time.
+with_compiler_settings() {
     ROSLYN_CACHE_PATH=$compiler_cache DOTNET_TieredPGO=0 DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=0x10000000 \
-        DOTNET_TC_CallCountThreshold=0x1000 dotnet_as_caller build "$@"
+        DOTNET_TC_CallCountThreshold=0x1000 dotnet_as_caller "$@"
 }
 
 # dotnet as the caller, with what find_dotnet found.

@@ -5,6 +5,7 @@ namespace Cluster.LabTests.Packages;
 
 /// <summary>The binaries as the Debian package ships them.</summary>
 [Collection(Collection)]
+[Trait("Suite", "hosts")]
 public sealed class PackagedBinaryTests
 {
     /// <summary>Tests that run deploy/package take turns, because they write the same file.</summary>
@@ -29,7 +30,7 @@ public sealed class PackagedBinaryTests
                 Assert.Equal(version, await RunAsync(binary, ["--version"], limit.Token));
             }
 
-            Assert.Matches(@"^\d+\.\d+\.\d+\+\d{14}\.(g|local)[0-9a-f]{8}$", version);
+            Assert.Matches(@"^\d+\.\d+\.\d+\+\d{14}\.(g[0-9a-f]{12}|local[0-9a-f]{8})$", version);
         }
         finally
         {

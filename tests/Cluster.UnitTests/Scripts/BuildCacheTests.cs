@@ -10,8 +10,16 @@ public sealed class BuildCacheTests
     private const string Setup = """
         source deploy/lib/dotnet.sh
         source deploy/lib/programs.sh
-        mkdir src proto docs tests
-        echo code >src/Code.cs
+        mkdir -p src/Cluster.{Daemon,Cli,Api,Agent} proto/{api,agent} docs tests
+        cp "$SOURCES"/src/{Directory.Build.*,Native.*} src
+        refers() { echo "<ProjectReference Include=\"../Cluster.$2/Cluster.$2.csproj\" />" >src/Cluster.$1/Cluster.$1.csproj; }
+        refers Cli Api
+        refers Daemon Agent
+        refers Agent Api
+        echo '<Protobuf Include="../../proto/api/*.proto" />' >src/Cluster.Api/Cluster.Api.csproj
+        echo '<Protobuf Include="../../proto/agent/*.proto" />' >>src/Cluster.Agent/Cluster.Agent.csproj
+        touch proto/{api,agent}/a.proto
+        echo code >src/Cluster.Api/Code.cs
         commit
 
         DOTNET_ROOT=$out/dotnet
@@ -22,42 +30,75 @@ public sealed class BuildCacheTests
             mkdir -p "$DOTNET_ROOT/sdk/$1"
             echo "ILCompilerPackVersion=$2" >"$DOTNET_ROOT/sdk/$1/Microsoft.NETCoreSdk.BundledVersions.props"
         }
-        fake_build() {
-            local to=$(grep -oP 'ProgramOutput=\K\S+' <<<"$*")
-            mkdir -p "$to"/Cluster.{Daemon,Cli}
-            grep -oP 'ClusterBuildId=\K\S+' <<<"$*" | tee "$to/Cluster.Daemon/clusterd" >"$to/Cluster.Cli/cluster"
-            echo built >>"$out/builds"
+        fake_publish() {
+            local name=cluster
+            [[ $2 == *Cli ]] || name=clusterd
+            mkdir -p "${@: -1}"
+            grep -oP 'ClusterBuildId=\K\S+' <<<"$*" >"${@: -1}/$name"
+            echo "$name" >>"$out/builds"
             eval "${during_build:-}"
         }
         dotnet_as_caller() {
             case $1 in
                 --version) echo "$installed_sdk" ;;
-                build) fake_build "$@" ;;
+                publish) fake_publish "$@" ;;
             esac
         }
         install_sdk 10.0.100 10.0.0
         """;
 
     [Theory]
-    [InlineData("install_sdk 10.0.200 10.0.0", true)]
-    [InlineData("install_sdk 10.0.100 10.0.1", true)]
-    [InlineData("echo changed >src/Code.cs", true)]
-    [InlineData("echo changed >deploy/systemd/clusterd.service", true)]
-    [InlineData("git commit --quiet --amend --message 'same files, other commit'", true)]
-    [InlineData("touch docs/page.md src/README.md tests/Test.cs; commit", false)]
-    public async Task Builds_again_only_when_the_source_or_the_toolchain_changes(string change, bool buildsAgain)
+    [InlineData("install_sdk 10.0.200 10.0.0", "cluster clusterd")]
+    [InlineData("install_sdk 10.0.100 10.0.1", "cluster clusterd")]
+    [InlineData("echo changed >src/Cluster.Api/Code.cs", "cluster clusterd")]
+    [InlineData("echo changed >proto/api/a.proto", "cluster clusterd")]
+    [InlineData("echo changed >>src/Native.props", "cluster clusterd")]
+    [InlineData("echo new >src/Cluster.Cli/New.cs; commit", "cluster")]
+    [InlineData("echo new >src/Cluster.Agent/New.cs", "clusterd")]
+    [InlineData("echo changed >proto/agent/a.proto", "clusterd")]
+    [InlineData("echo changed >deploy/systemd/clusterd.service", "")]
+    [InlineData("git commit --quiet --amend --message 'same files, other commit'", "")]
+    [InlineData("touch docs/page.md src/Cluster.Cli/README.md tests/Test.cs; commit", "")]
+    public async Task Compiles_a_program_again_only_when_its_own_inputs_change(string change, string compiled)
     {
-        const string BuildBothKinds = "build_programs; build_managed_programs";
-
         string[] builds = await ScratchRepository.RunAsync(
             Setup,
-            BuildBothKinds,
+            "build_programs; : >out/builds",
             change,
-            BuildBothKinds,
-            "cat out/builds"
+            "build_programs; sort out/builds"
         );
 
-        Assert.Equal(buildsAgain ? 4 : 2, builds.Length);
+        Assert.Equal(compiled, string.Join(' ', builds));
+    }
+
+    [Theory]
+    [InlineData("echo new >src/Cluster.Cli/New.cs")]
+    [InlineData("echo changed >deploy/systemd/clusterd.service; commit")]
+    public async Task A_cached_program_reports_the_version_of_the_new_source(string change)
+    {
+        string[] output = await ScratchRepository.RunAsync(
+            Setup,
+            "build_programs; earlier=$programs",
+            change,
+            "build_programs; source_id; cat $programs/{clusterd,cluster} $earlier/clusterd; echo $blank_build_id"
+        );
+
+        Assert.EndsWith($".{output[0]}", output[1], StringComparison.Ordinal);
+        Assert.Equal(output[1], output[2]);
+        Assert.NotEqual(output[1], output[3]);
+        Assert.Equal(output[4].Length, output[1].Length);
+    }
+
+    [Fact]
+    public async Task Compiles_both_programs_at_the_same_time()
+    {
+        const string Script = """
+            both_began() { [[ $(wc -l <"$out/builds") == 2 ]]; }
+            during_build='wait_until 300 both_began' build_programs
+            sort out/builds
+            """;
+
+        Assert.Equal(["cluster", "clusterd"], await ScratchRepository.RunAsync(Setup, Script));
     }
 
     [Fact]
@@ -68,16 +109,20 @@ public sealed class BuildCacheTests
             "git rev-parse HEAD; build_programs; cat $programs/cluster"
         );
 
-        Assert.Matches($@"^\d{{14}}\.g{output[0][..8]}$", output[1]);
+        Assert.Matches($@"^\d{{14}}\.g{output[0][..12]}$", output[1]);
     }
 
     [Theory]
-    [InlineData("echo changed >src/Code.cs")]
+    [InlineData("echo changed >src/Cluster.Api/Code.cs")]
     [InlineData("echo new >src/Untracked.cs")]
     [InlineData("rm -rf .git")]
     public async Task Any_other_tree_is_named_after_its_content(string change)
     {
-        string[] ids = await ScratchRepository.RunAsync(Setup, change, "source_id; echo more >>src/Code.cs; source_id");
+        string[] ids = await ScratchRepository.RunAsync(
+            Setup,
+            change,
+            "source_id; echo more >>src/Cluster.Api/Code.cs; source_id"
+        );
 
         Assert.All(ids, id => Assert.Matches("^local[0-9a-f]{8}$", id));
         Assert.NotEqual(ids[0], ids[1]);
@@ -88,7 +133,7 @@ public sealed class BuildCacheTests
     {
         const string Script = """
             date() { command date --date "$now" "$@"; }
-            echo changed >src/Code.cs
+            echo changed >src/Cluster.Api/Code.cs
             earlier=0.2.0+$(now='2026-12-31 23:59:59' new_build_id)
             commit
             later=0.2.0+$(now='2027-01-01 00:00:00' new_build_id)
@@ -105,12 +150,12 @@ public sealed class BuildCacheTests
     public async Task Does_not_cache_a_build_whose_source_changed_meanwhile()
     {
         const string Script = """
-            (during_build='echo changed >src/Code.cs' build_programs) || echo refused
+            (during_build='echo changed >src/Cluster.Api/Code.cs' build_programs) || echo refused
             git restore src
             build_programs
-            cat out/builds
+            wc -l <out/builds
             """;
 
-        Assert.Equal(["refused", "built", "built"], await ScratchRepository.RunAsync(Setup, Script));
+        Assert.Equal(["refused", "4"], await ScratchRepository.RunAsync(Setup, Script));
     }
 }

@@ -41,7 +41,7 @@ write_analyzer_configs() {
         content=$(analyzer_config "$project" "$rules" "$@")
         write_if_changed "$project/obj/lint.globalconfig" "$content"
         # Without the clone's path, so that another clone reuses the result.
-        settings=(.editorconfig Directory.Build.props tests/Directory.Build.props "$project_file" deploy/lint.d/analyzers.targets)
+        settings=(.editorconfig {.,src,tests}/Directory.Build.props "$project_file" deploy/lint.d/analyzers.targets)
         write_if_changed "$project/obj/lint.key" "$(cat - "${settings[@]}" <<<"${content//"[$top/$project/"/[}" | sha256sum)"
     done
 }

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Docker's clients for tests: those of Debian 13 for the tier lab, and the newest, from conda-forge, for the tier long.
+# Docker's clients for tests: those of Debian 13 for the suite clients, and the newest, from conda-forge, for the suite long.
 
 # debian_clients: prints a directory with docker in bin/, and with buildx in cli-plugins/. Debian 12 has no
 # buildx, but the binaries of Debian 13 run on it. They are unpacked, not installed.

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Host firewalls for the tests of the tier hosts. They are unpacked, not installed, so they never touch this machine.
+# Host firewalls for the tests of the suite hosts. They are unpacked, not installed, so they never touch this machine.
 
 # firewall_programs: prints a directory with the files of ufw, firewalld and iptables in files/, and with scripts in
 # bin/ that run iptables from there.

@@ -18,28 +18,17 @@ describe_machine() {
         }' - /proc/stat <<<"$phase_cpu_times"
 }
 
-# end_phase NAME [NOTE]: the time since the end of the previous phase was spent on this one.
+# end_phase NAME: the time since the end of the previous phase was spent on this one.
 end_phase() {
-    phase_times+=("$(printf '%6d s  %-10s  %s%s' $((SECONDS - phase_began)) "$1" "$(describe_machine)" "${2:+ ($2)}")")
+    phase_times+=("$(printf '%6d s  %-10s  %s' $((SECONDS - phase_began)) "$1" "$(describe_machine)")")
     phase_began=$SECONDS
     read -r phase_cpu_times </proc/stat
 }
 
+# print_phase_times [BUDGET_SECONDS]
 print_phase_times() {
     echo "Time of each phase:"
     printf '%s\n' "${phase_times[@]}"
-    printf '%6d s  in all\n' "$SECONDS"
-}
-
-# print_slowest_tests TRX_FILE COUNT
-print_slowest_tests() {
-    awk -v RS='<UnitTestResult ' '
-        NR > 1 && match($0, / duration="[^"]*/) {
-            split(substr($0, RSTART + 11, RLENGTH - 11), time, ":")
-            result = $0 ~ /^[^>]* outcome="Failed"/ ? " (failed)" : ""
-            match($0, /testName="[^"(]*/)
-            name = substr($0, RSTART, RLENGTH)
-            sub(/^[^.]*\.[^.]*\./, "", name)
-            printf "%6d s  %s%s\n", time[1] * 3600 + time[2] * 60 + time[3], name, result
-        }' "$1" | sort -rn | sed -n "1,$2p"
+    printf '%6d s  in all%s\n' "$SECONDS" "${1:+, of a budget of $1 s}"
+    ((SECONDS <= ${1:-SECONDS})) || echo "That is over the budget. A test that enters the gate displaces others of equal time."
 }

@@ -106,19 +106,13 @@ public sealed class SimulationTests(ITestOutputHelper output)
         Assert.All(expected, what => Assert.True(batch.Counts[$"problem: {what}"] > 0, $"'{what}' never happened"));
     }
 
-    [Theory]
-    [MemberData(nameof(Kept))]
-    public void Holds_for_kept_seeds(ulong seed, string found)
+    [Fact]
+    [Trait("Suite", "seeds")]
+    public void Holds_for_kept_seeds()
     {
-        SimulationRun run = SimulationRun.Of(seed);
-        Assert.True(run.Breach is null, $"{run.Message}\n  replay: {run.Replay}\n  this seed once found: {found}");
-    }
-
-    public static TheoryData<ulong, string> Kept()
-    {
-        TheoryData<ulong, string> seeds = [];
-        foreach (KeptSeed kept in KeptSeed.All) seeds.Add(kept.Seed, kept.Found);
-        return seeds;
+        SeedBatch batch = SeedBatch.Run(KeptSeed.All.Select(static kept => kept.Seed));
+        Assert.All(batch.Runs.Zip(KeptSeed.All), static pair => Assert.True(
+            pair.First.Breach is null, $"{pair.First.Message}\n  replay: {pair.First.Replay}\n  this seed once found: {pair.Second.Found}"));
     }
 
     /// <summary>A batch can miss a rare event by chance, so further seeds run until it happens.</summary>

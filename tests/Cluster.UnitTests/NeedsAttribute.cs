@@ -1,18 +1,15 @@
 using System.Reflection;
 using Cluster.UnitTests.Skipping;
-using Xunit.Abstractions;
-using Xunit.Sdk;
 
 namespace Cluster.UnitTests;
 
 /// <summary>
 /// Marks tests that need more than a minimal Debian has. Outside <c>deploy/test</c>, they are skipped if something is
-/// missing. They get the trait <c>Needs=packages</c>, by which <c>deploy/test</c> without arguments leaves them out.
+/// missing.
 /// </summary>
 /// <param name="files">Names of programs on the PATH, or absolute paths.</param>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
-[TraitDiscoverer("Cluster.UnitTests.NeedsAttribute+Discoverer", "Cluster.UnitTests")]
-public sealed class NeedsAttribute(params string[] files) : PrerequisiteAttribute, ITraitAttribute
+public sealed class NeedsAttribute(params string[] files) : PrerequisiteAttribute
 {
     public override string? ReasonToSkip(MethodInfo test)
     {
@@ -22,7 +19,7 @@ public sealed class NeedsAttribute(params string[] files) : PrerequisiteAttribut
             return null;
         }
 
-        return $"needs {string.Join(", ", missing)}: {HowToRun(test, "unit")}";
+        return $"needs {string.Join(", ", missing)}: {HowToRun(test)}";
     }
 
     private static bool IsInstalled(string file)
@@ -34,11 +31,5 @@ public sealed class NeedsAttribute(params string[] files) : PrerequisiteAttribut
 
         string[] directories = Environment.GetEnvironmentVariable("PATH")?.Split(':') ?? [];
         return directories.Any(directory => File.Exists(Path.Combine(directory, file)));
-    }
-
-    public sealed class Discoverer : ITraitDiscoverer
-    {
-        public IEnumerable<KeyValuePair<string, string>> GetTraits(IAttributeInfo traitAttribute) =>
-            [new("Needs", "packages")];
     }
 }

@@ -10,6 +10,7 @@ namespace Cluster.LabTests.Alerts;
 
 /// <summary>Alerts reach real servers, in spite of failing receivers and a killed leader.</summary>
 [Collection(QuorumLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class AlertDeliveryTests(QuorumLabFixture fixture, ITestOutputHelper output)
 {
     private const string Job = "alerting";

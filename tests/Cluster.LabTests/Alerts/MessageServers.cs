@@ -40,7 +40,7 @@ internal sealed class MessageServers(Lab lab, NamespaceThread lan) : IAsyncDispo
 
         string ntfy = Environment.GetEnvironmentVariable("CLUSTER_TEST_NTFY")
             ?? throw new InvalidOperationException(
-                "CLUSTER_TEST_NTFY does not name the program ntfy: run 'deploy/test lab'"
+                "CLUSTER_TEST_NTFY does not name the program ntfy: run 'deploy/test cluster'"
             );
 
         // It logs to standard error, and must not limit the rate at which the test polls.

@@ -8,6 +8,7 @@ namespace Cluster.LabTests.Canaries;
 
 /// <summary>Canary updates as a visitor sees them. No step ends by time: its pause is longer than a test.</summary>
 [Collection(RouteLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class CanaryTests(RouteLabFixture fixture, ITestOutputHelper output)
 {
     private const string Service = "canary";

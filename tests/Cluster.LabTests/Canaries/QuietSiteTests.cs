@@ -7,6 +7,7 @@ namespace Cluster.LabTests.Canaries;
 
 /// <summary>Releases of a site that nobody visits, so that only the proxy's test requests can tell good from bad.</summary>
 [Collection(RouteLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class QuietSiteTests(RouteLabFixture fixture, ITestOutputHelper output)
 {
     private const string Service = "quiet";

@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Clones;
 
 [Collection(ImageLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class CloneBuildTests(SmallLabFixture fixture, ITestOutputHelper output) : IDisposable
 {
     /// <summary>The worker is built on the web service's image, and cron runs that image by its second tag.</summary>

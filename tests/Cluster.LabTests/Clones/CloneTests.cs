@@ -7,6 +7,7 @@ namespace Cluster.LabTests.Clones;
 
 /// <summary>A shop with Postgres on the worker is cloned, migrated, written to and removed.</summary>
 [Collection(VolumeLabCollection.Name)]
+[Trait("Suite", "data")]
 public sealed class CloneTests(TwoMachinesFixture fixture, ITestOutputHelper output)
 {
     private const string FirstMigration = "create table orders as select 1 as n";
@@ -22,8 +23,6 @@ public sealed class CloneTests(TwoMachinesFixture fixture, ITestOutputHelper out
             _lab = lab;
             _ct = ct;
 
-            // The worker stays ready while its daemon is down, so that the original keeps its task.
-            await _lab.SetHeartbeatAsync("2m", _ct);
             (await lab.RunAsync(["images"], ct)).OrThrow();
             await WithFileAsync(FirstMigration, "stack deploy -c - prod");
             await QueryAsync("prod", "db", "insert into orders values (2)");

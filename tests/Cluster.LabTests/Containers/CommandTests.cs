@@ -11,6 +11,7 @@ namespace Cluster.LabTests.Containers;
 
 /// <summary>Commands that people run in containers. Who types is played here.</summary>
 [Collection(EngineCollection.Name)]
+[Trait("Suite", "hosts")]
 public sealed class CommandTests(EngineFixture fixture)
 {
     private static CancellationToken Ct => EngineFixture.Ct;

@@ -11,6 +11,7 @@ namespace Cluster.LabTests.Containers;
 
 /// <summary>What single settings of a service change, as its container sees it.</summary>
 [Collection(EngineCollection.Name)]
+[Trait("Suite", "hosts")]
 public sealed class ContainerFlagTests(EngineFixture fixture)
 {
     /// <summary>Without any, it is a80425fb.</summary>

@@ -5,6 +5,7 @@ using Xunit;
 
 namespace Cluster.LabTests.Containers;
 
+[Trait("Suite", "hosts")]
 public sealed class ContainerFreezerTests
 {
     private const string Version1 = "/sys/fs/cgroup/freezer";

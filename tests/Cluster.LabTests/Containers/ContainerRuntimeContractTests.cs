@@ -6,6 +6,7 @@ namespace Cluster.LabTests.Containers;
 
 /// <summary>The real runtime keeps the same contract as the one in memory that the agent is tested with.</summary>
 [Collection(EngineCollection.Name)]
+[Trait("Suite", "hosts")]
 public sealed class ContainerRuntimeContractTests(EngineFixture fixture)
 {
     [Theory]

@@ -8,6 +8,7 @@ namespace Cluster.LabTests.Containers;
 
 /// <summary>Secrets and configs as files of a container.</summary>
 [Collection(EngineCollection.Name)]
+[Trait("Suite", "hosts")]
 public sealed class ContainerSecretTests(EngineFixture fixture)
 {
     private const int Readable = 0x124, OwnersOnly = 0x100, Executable = 0x16d;

@@ -6,6 +6,7 @@ using Xunit;
 namespace Cluster.LabTests.Containers;
 
 [Collection(EngineCollection.Name)]
+[Trait("Suite", "hosts")]
 public sealed class ContainerSettingsTests(EngineFixture fixture)
 {
     private static ContainerSpec Spec(string script) => new() { Image = "lab/busybox:1", Args = ["sh", "-c", script] };

@@ -7,6 +7,7 @@ using Xunit;
 namespace Cluster.LabTests.Containers;
 
 [Collection(EngineCollection.Name)]
+[Trait("Suite", "hosts")]
 public sealed class HealthCheckTests(EngineFixture fixture)
 {
     private static CancellationToken Ct => EngineFixture.Ct;

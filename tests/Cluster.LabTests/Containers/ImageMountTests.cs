@@ -6,6 +6,7 @@ using Xunit;
 namespace Cluster.LabTests.Containers;
 
 [Collection(EngineCollection.Name)]
+[Trait("Suite", "hosts")]
 public sealed class ImageMountTests(EngineFixture fixture)
 {
     private const string Tools = "lab/tools:1";

@@ -9,6 +9,7 @@ namespace Cluster.LabTests.Containers;
 
 /// <summary>Images from a registry, in a real containerd.</summary>
 [Collection(EngineCollection.Name)]
+[Trait("Suite", "hosts")]
 public sealed class ImagePullTests(EngineFixture fixture)
 {
     private static CancellationToken Ct => EngineFixture.Ct;

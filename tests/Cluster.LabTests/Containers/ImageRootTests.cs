@@ -7,6 +7,7 @@ using Xunit;
 namespace Cluster.LabTests.Containers;
 
 /// <summary>What an image names is not to reach the host: making a device node needs root.</summary>
+[Trait("Suite", "hosts")]
 public sealed class ImageRootTests
 {
     [Theory]

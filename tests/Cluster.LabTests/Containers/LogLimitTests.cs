@@ -9,6 +9,7 @@ using Xunit;
 namespace Cluster.LabTests.Containers;
 
 [Collection(EngineCollection.Name)]
+[Trait("Suite", "hosts")]
 public sealed class LogLimitTests(EngineFixture fixture)
 {
     private const long LimitBytes = 2 << 20, BurstBytes = 10 * LimitBytes;

@@ -5,6 +5,7 @@ namespace Cluster.LabTests.Containers;
 
 /// <summary>containerd knows a container's snapshot, but the snapshot's directories have not reached the disk.</summary>
 [Collection(EngineCollection.Name)]
+[Trait("Suite", "hosts")]
 public sealed class LostSnapshotTests(EngineFixture fixture)
 {
     private static CancellationToken Ct => EngineFixture.Ct;

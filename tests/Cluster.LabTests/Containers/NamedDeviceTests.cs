@@ -11,6 +11,7 @@ namespace Cluster.LabTests.Containers;
 
 /// <summary>Devices that a file of the node explains (CDI), as drivers of graphics cards write them.</summary>
 [Collection(EngineCollection.Name)]
+[Trait("Suite", "hosts")]
 public sealed class NamedDeviceTests(EngineFixture fixture)
 {
     private const string Place = "/var/run/cdi", Kind = "lab.test/thing";

@@ -6,6 +6,7 @@ namespace Cluster.LabTests.Containers;
 
 /// <summary>Images that come from other nodes after their registry has failed, in a real containerd.</summary>
 [Collection(EngineCollection.Name)]
+[Trait("Suite", "hosts")]
 public sealed class PeerPullTests(EngineFixture fixture)
 {
     [Theory]

@@ -8,6 +8,7 @@ namespace Cluster.LabTests.Containers;
 
 /// <summary>What the default filter does after runc and libseccomp have compiled it.</summary>
 [Collection(EngineCollection.Name)]
+[Trait("Suite", "hosts")]
 public sealed class SeccompTests(EngineFixture fixture)
 {
     private const string Probe = "/system-calls";

@@ -10,6 +10,7 @@ using Xunit;
 namespace Cluster.LabTests.Containers;
 
 [Collection(EngineCollection.Name)]
+[Trait("Suite", "hosts")]
 public sealed class SupervisionTests(EngineFixture fixture)
 {
     private static readonly TimeSpan Limit = Eventually.Patience;

@@ -8,6 +8,7 @@ using Xunit;
 namespace Cluster.LabTests.Containers;
 
 /// <summary>What volumes get of images. To look into an image needs root, but no engine.</summary>
+[Trait("Suite", "hosts")]
 public sealed class VolumeFillTests : IDisposable
 {
     private const UnixFileMode Mode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.GroupRead;

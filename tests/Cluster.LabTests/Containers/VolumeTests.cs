@@ -8,6 +8,7 @@ using Xunit;
 namespace Cluster.LabTests.Containers;
 
 [Collection(EngineCollection.Name)]
+[Trait("Suite", "hosts")]
 public sealed class VolumeTests(EngineFixture fixture)
 {
     private const string Name = "shared-files";

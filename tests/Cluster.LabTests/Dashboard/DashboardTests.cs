@@ -8,6 +8,7 @@ namespace Cluster.LabTests.Dashboard;
 
 /// <summary>An operator and a reader use a manager's dashboard over TLS, each with a certificate in Chromium.</summary>
 [Collection(ClientLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed partial class DashboardTests(SmallLabFixture fixture, ITestOutputHelper output) : IDisposable
 {
     private const string Stack = "paged", Service = "paged_web", Secret = "swordfish";
@@ -24,6 +25,7 @@ public sealed partial class DashboardTests(SmallLabFixture fixture, ITestOutputH
     private readonly string _homes = Directory.CreateTempSubdirectory("dashboard-").FullName;
 
     [Fact]
+    [Trait("Suite", "smoke")]
     public async Task An_operator_does_everything_and_a_reader_only_looks() =>
         await fixture.RunAsync(output, async (lab, ct) =>
     {

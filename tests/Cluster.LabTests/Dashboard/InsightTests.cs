@@ -7,6 +7,7 @@ namespace Cluster.LabTests.Dashboard;
 
 /// <summary>The page shows the request path, timeline and metrics that real nodes report.</summary>
 [Collection(ClientLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class InsightTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Service = "traced";

@@ -10,6 +10,7 @@ namespace Cluster.LabTests.Dashboard;
 /// Somebody types <c>deploy/lab up</c> and opens what it prints in the browser of the same machine, which is on none of the lab's networks.
 /// </summary>
 [Collection(ClientLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class PrintedAddressTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     [Fact]

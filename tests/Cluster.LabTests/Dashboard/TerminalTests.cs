@@ -8,6 +8,7 @@ namespace Cluster.LabTests.Dashboard;
 
 /// <summary>The dashboard's terminal in Chromium, under the page's Content-Security-Policy.</summary>
 [Collection(ClientLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class TerminalTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Service = "terminal";

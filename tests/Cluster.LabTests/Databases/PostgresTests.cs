@@ -10,6 +10,7 @@ namespace Cluster.LabTests.Databases;
 public sealed class PostgresLabFixture() : LabFixture(PostgresScenario.Managers, PostgresScenario.Workers);
 
 /// <summary>The example stack with Patroni, under psql with default settings that knows only the name <c>db</c>.</summary>
+[Trait("Suite", "soak")]
 public sealed class PostgresTests(PostgresLabFixture fixture, ITestOutputHelper output)
     : IClassFixture<PostgresLabFixture>
 {

@@ -8,6 +8,8 @@ namespace Cluster.LabTests.Disorder;
 
 /// <summary>A database keeps all that it has acknowledged, whatever people and accidents do to the cluster, in an order that a seed gives.</summary>
 [Collection(QuorumLabCollection.Name)]
+[Trait("Suite", "cluster")]
+[Trait("Suite", "long")]
 public sealed class CountedWritesTests(QuorumLabFixture fixture, ITestOutputHelper output)
 {
     private const int RoundsBetweenLooks = 10, MostWritesBetween = 10;

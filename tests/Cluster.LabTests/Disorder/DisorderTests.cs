@@ -8,6 +8,8 @@ namespace Cluster.LabTests.Disorder;
 /// Whatever befalls the cluster, and in whatever order: afterwards every replica reaches every other, and no kernel has too much or too little.
 /// </summary>
 [Collection(QuorumLabCollection.Name)]
+[Trait("Suite", "cluster")]
+[Trait("Suite", "long")]
 public sealed class DisorderTests(QuorumLabFixture fixture, ITestOutputHelper output)
 {
     private static readonly TimeSpan LimitOfOrder = TimeSpan.FromMinutes(8);

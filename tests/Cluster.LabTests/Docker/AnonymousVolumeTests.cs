@@ -6,6 +6,7 @@ namespace Cluster.LabTests.Docker;
 
 /// <summary>The real <c>docker</c> with volumes that nobody has named: an image asks for them, or who runs it.</summary>
 [Collection(ClientLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class AnonymousVolumeTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Name = "unnamed", WithVolume = "with-volume:1";

@@ -6,6 +6,7 @@ namespace Cluster.LabTests.Docker;
 
 /// <summary>The real <c>docker build</c>, <c>commit</c>, <c>tag</c> and <c>history</c> on a node.</summary>
 [Collection(ImageLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class BuildTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string App = "built/app", Container = "built";

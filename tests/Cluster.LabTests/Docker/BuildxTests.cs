@@ -8,6 +8,7 @@ namespace Cluster.LabTests.Docker;
 /// Runs <c>Clients/buildx.sh</c> with the docker and buildx of Debian 13. The script prunes its node when it ends, so
 /// it shares no lab.
 /// </summary>
+[Trait("Suite", "clients")]
 public sealed class BuildxTests(OneNodeLabFixture fixture, ITestOutputHelper output) : IClassFixture<OneNodeLabFixture>
 {
     private const string ClientsVariable = "CLUSTER_TEST_DEBIAN_CLIENTS";

@@ -6,6 +6,7 @@ namespace Cluster.LabTests.Docker;
 
 /// <summary>The real <c>docker</c>: what people ask of a cluster, noun by noun.</summary>
 [Collection(ClientLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class ClusterVerbTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     /// <summary>Each line has to end well. All is called 'verbs', and goes at the end.</summary>

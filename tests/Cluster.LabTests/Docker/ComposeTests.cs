@@ -6,6 +6,7 @@ namespace Cluster.LabTests.Docker;
 
 /// <summary>Debian's <c>docker-compose</c> and Python's <c>docker</c> against a node: containers that find each other by name.</summary>
 [Collection(ClientLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class ComposeTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string File = """

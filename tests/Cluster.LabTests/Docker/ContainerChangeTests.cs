@@ -6,6 +6,7 @@ namespace Cluster.LabTests.Docker;
 
 /// <summary>The real <c>docker</c> with one container that is there for long: its files, its limits and its networks.</summary>
 [Collection(ClientLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class ContainerChangeTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Name = "kept", Other = "other", Network = "back", Volume = "kept-data", Copy = "kept:1";

@@ -6,6 +6,7 @@ namespace Cluster.LabTests.Docker;
 
 /// <summary>The ways to clear a container's entrypoint. The image's entrypoint prints a word before the command.</summary>
 [Collection(ClientLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class ContainerEntrypointTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Name = "entrypoint";

@@ -7,6 +7,7 @@ namespace Cluster.LabTests.Docker;
 
 /// <summary>The real <c>docker</c> against a manager: what people do with stacks and services, as they are used to.</summary>
 [Collection(ClientLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class DockerClientTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Stack = "shop", Web = Stack + "_web", Content = "hello";
@@ -33,6 +34,7 @@ public sealed class DockerClientTests(SmallLabFixture fixture, ITestOutputHelper
         """);
 
     [Fact]
+    [Trait("Suite", "smoke")]
     public async Task Deploys_a_stack_changes_it_and_takes_it_away() => await fixture.RunAsync(output, async (lab, ct) =>
     {
         string directory = Directory.CreateTempSubdirectory("docker-").FullName;

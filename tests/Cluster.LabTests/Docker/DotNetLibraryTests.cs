@@ -9,6 +9,7 @@ namespace Cluster.LabTests.Docker;
 
 /// <summary>Programs in .NET speak to Docker by <c>Docker.DotNet.Enhanced</c>: each kind of object, against a manager.</summary>
 [Collection(ClientLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class DotNetLibraryTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Name = "by-dotnet", StackLabel = "com.docker.stack.namespace";

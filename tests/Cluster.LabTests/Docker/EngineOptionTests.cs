@@ -6,6 +6,7 @@ namespace Cluster.LabTests.Docker;
 
 /// <summary>What only a real runtime shows: the end of a container, its namespaces, and the options of a build.</summary>
 [Collection(ClientLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class EngineOptionTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Name = "engine-options";

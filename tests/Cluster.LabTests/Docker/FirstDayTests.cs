@@ -6,6 +6,7 @@ namespace Cluster.LabTests.Docker;
 
 /// <summary>What a beginner types on the first day with Docker: the lines of <c>first-day.sh</c>, one after the other.</summary>
 [Collection(ClientLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class FirstDayTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private static readonly string Script =

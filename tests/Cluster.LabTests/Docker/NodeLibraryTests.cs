@@ -6,6 +6,7 @@ namespace Cluster.LabTests.Docker;
 
 /// <summary>Programs for Node.js speak to Docker by <c>dockerode</c>: each kind of object, against a manager.</summary>
 [Collection(ClientLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class NodeLibraryTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     /// <summary>Where its packages are.</summary>

@@ -7,6 +7,7 @@ namespace Cluster.LabTests.Docker;
 
 /// <summary>The real <c>docker</c> with a registry that wants a login.</summary>
 [Collection(ImageLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class PushTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private static readonly string Docker = Environment.GetEnvironmentVariable("CLUSTER_TEST_DOCKER") ?? "docker";

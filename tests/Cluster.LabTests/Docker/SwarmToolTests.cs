@@ -6,6 +6,7 @@ namespace Cluster.LabTests.Docker;
 
 /// <summary>What Shepherd, Dokploy, Portainer and Terraform ask of a cluster, through the real <c>docker</c>.</summary>
 [Collection(ClientLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class SwarmToolTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     /// <summary>Each line has to end well.</summary>

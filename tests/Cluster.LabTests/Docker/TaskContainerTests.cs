@@ -6,6 +6,7 @@ namespace Cluster.LabTests.Docker;
 
 /// <summary>The experiment of Swarm's tutorials, on a worker: remove the container of a task, and another comes.</summary>
 [Collection(ClientLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class TaskContainerTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Service = "pinger";

@@ -11,6 +11,7 @@ namespace Cluster.LabTests.Doctor;
 /// The steps share one lab, which no other test could use afterwards.
 /// </summary>
 [Collection(Name)]
+[Trait("Suite", "cluster")]
 public sealed class DoctorTests(ITestOutputHelper output)
 {
     public const string Name = "doctor lab";

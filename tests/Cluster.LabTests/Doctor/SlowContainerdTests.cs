@@ -9,6 +9,7 @@ namespace Cluster.LabTests.Doctor;
 
 /// <summary>The checks of an engine whose containerd starts only when the test lets it.</summary>
 [Collection(EngineCollection.Name)]
+[Trait("Suite", "hosts")]
 public sealed class SlowContainerdTests
 {
     private static readonly CheckScope Quick = new() { IsQuick = true };

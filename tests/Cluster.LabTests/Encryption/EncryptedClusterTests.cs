@@ -8,6 +8,7 @@ namespace Cluster.LabTests.Encryption;
 
 /// <summary><c>node update --encrypt-traffic</c> under running services, watched from the lab's switch.</summary>
 [Collection(SmallLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class EncryptedClusterTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Page = "cgi-bin/ready.cgi";

@@ -7,6 +7,8 @@ namespace Cluster.LabTests.Endurance;
 
 /// <summary>A service is scaled up and down again and again: each time it gets there, and the daemons do not grow.</summary>
 [Collection(SmallLabCollection.Name)]
+[Trait("Suite", "cluster")]
+[Trait("Suite", "long")]
 public sealed class ScaleCyclesTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Service = "cycled";

@@ -8,6 +8,8 @@ namespace Cluster.LabTests.Endurance;
 
 /// <summary>A stack is deployed and removed again and again, one right after the other: each time it runs, and the daemons do not grow.</summary>
 [Collection(SmallLabCollection.Name)]
+[Trait("Suite", "cluster")]
+[Trait("Suite", "long")]
 public sealed class StackCyclesTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private static readonly TimeSpan LimitOfCycle = TimeSpan.FromMinutes(1);

@@ -10,6 +10,7 @@ namespace Cluster.LabTests.Exposure;
 
 /// <summary>Private ports and routes, on hosts with a private and a public network. w2 has only the public one.</summary>
 [Collection(ManualLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class PrivateNetworkTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const int Ingress = 7001;

@@ -6,6 +6,7 @@ namespace Cluster.LabTests.Faults;
 
 /// <summary>A worker in wrong hands calls itself like the manager, to get what is meant for that one.</summary>
 [Collection(SmallLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class BorrowedNameTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Attacker = "w2", Victim = "m1", Service = "vault", Secret = "vault-key";

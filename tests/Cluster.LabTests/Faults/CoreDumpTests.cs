@@ -7,6 +7,7 @@ namespace Cluster.LabTests.Faults;
 
 /// <summary>A daemon holds keys and secrets, so an image of its memory must reach no disk, whatever its limits allow.</summary>
 [Collection(SmallLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class CoreDumpTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Host = "w1";

@@ -10,6 +10,7 @@ namespace Cluster.LabTests.Faults;
 /// room, also when the daemon was started again meanwhile.
 /// </summary>
 [Collection(SmallLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class FullDiskTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     /// <summary>Two segments of the log fit, and little more.</summary>

@@ -6,6 +6,8 @@ namespace Cluster.LabTests.Faults;
 
 /// <summary>The only manager's daemon is killed while clients change services: what was acknowledged is there when it is back.</summary>
 [Collection(SmallLabCollection.Name)]
+[Trait("Suite", "cluster")]
+[Trait("Suite", "long")]
 public sealed class KilledManagerTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Manager = "m1";

@@ -8,6 +8,7 @@ namespace Cluster.LabTests.Faults;
 
 /// <summary>A container dies, and there is a new one: of a service in its slot, of a machine where it was.</summary>
 [Collection(SmallLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class LostContainerTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     [Fact]

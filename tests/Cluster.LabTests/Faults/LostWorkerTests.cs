@@ -6,6 +6,7 @@ namespace Cluster.LabTests.Faults;
 
 /// <summary>A worker's daemon, all its processes or its network go away and come back.</summary>
 [Collection(SmallLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class LostWorkerTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Worker = "w1";
@@ -28,6 +29,7 @@ public sealed class LostWorkerTests(SmallLabFixture fixture, ITestOutputHelper o
         });
 
     [Fact]
+    [Trait("Suite", "smoke")]
     public async Task Is_back_at_three_when_a_worker_loses_all_its_processes() =>
         await fixture.RunAsync(output, async (lab, ct) =>
         {

@@ -8,6 +8,7 @@ namespace Cluster.LabTests.Faults;
 
 /// <summary>A machine that shuts down lets its containers end in order, and runs them again when it is back, as after a power failure.</summary>
 [Collection(SmallLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class ShutdownTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Host = "w1", Service = "orderly", Own = "own", Begins = "begins", Ends = "ends in order";

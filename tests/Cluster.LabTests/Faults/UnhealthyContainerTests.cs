@@ -8,6 +8,7 @@ namespace Cluster.LabTests.Faults;
 
 /// <summary>An image says how its health is checked: a container counts when it is healthy, and is replaced when it is not any more.</summary>
 [Collection(SmallLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class UnhealthyContainerTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Name = "checked";

@@ -7,6 +7,7 @@ namespace Cluster.LabTests.Git;
 
 /// <summary>A stack follows a repository over SSH, through good commits, bad commits and changes of the leader.</summary>
 [Collection(StackLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class GitDeployTests(QuorumLabFixture fixture, ITestOutputHelper output)
 {
     private const int RequestsPerSecond = 20;

@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Identities;
 
 [Collection(QuorumLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class RevokedShellTests(QuorumLabFixture fixture, ITestOutputHelper output) : IDisposable
 {
     private const string Service = "shells";

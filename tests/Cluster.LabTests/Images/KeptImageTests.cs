@@ -8,6 +8,7 @@ namespace Cluster.LabTests.Images;
 
 /// <summary>Services keep their images when a tag moves, a node is lost or a registry fails.</summary>
 [Collection(ImageLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class KeptImageTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Service = "kept";
@@ -67,10 +68,8 @@ public sealed class KeptImageTests(SmallLabFixture fixture, ITestOutputHelper ou
         await WaitForCopyAsync(lab, Manager, digest, ct);
         Assert.False(await HasAsync(lab, "w2", digest, ct));
 
-        await lab.SetHeartbeatAsync("2s", ct);
         await lab.KillAllAsync("w1", ct);
         await WaitForCopyAsync(lab, "w2", digest, ct);
-        await lab.ResetHeartbeatAsync(ct);
         await MoveAsync(lab, "w1", "w2", ct);
         Assert.Equal("built on w1", await ReadTextAsync(lab, ct));
 

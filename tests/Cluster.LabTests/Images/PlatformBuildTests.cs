@@ -11,6 +11,7 @@ namespace Cluster.LabTests.Images;
 /// worker's daemon runs with the personality of a 32-bit machine, and so takes images for 386.
 /// </summary>
 [Collection(ImageLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class PlatformBuildTests(SmallLabFixture fixture, ITestOutputHelper output) : IDisposable
 {
     private const string Manager = "m1";

@@ -9,6 +9,7 @@ namespace Cluster.LabTests.Images;
 
 /// <summary>A registry that wants a login, with a certificate of its own.</summary>
 [Collection(ImageLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class PrivateRegistryTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Service = "private", Worker = "w1";

@@ -8,6 +8,7 @@ namespace Cluster.LabTests.Images;
 
 /// <summary>Projects that share a registry: one with a password, one with a CI token, one with a credential helper.</summary>
 [Collection(ImageLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class ProjectLoginTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private static readonly string Docker = Environment.GetEnvironmentVariable("CLUSTER_TEST_DOCKER") ?? "docker";

@@ -8,6 +8,7 @@ namespace Cluster.LabTests.Images;
 
 /// <summary>A service whose image only a registry has.</summary>
 [Collection(ImageLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class RegistryTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Service = "pulled", Host = "m1";

@@ -9,6 +9,7 @@ namespace Cluster.LabTests.Images;
 
 /// <summary>Builds and loads through a context, from the machine beside the hosts, which has no daemon.</summary>
 [Collection(ImageLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed partial class RemoteBuildTests(SmallLabFixture fixture, ITestOutputHelper output) : IDisposable
 {
     private const string Stack = "laptop";

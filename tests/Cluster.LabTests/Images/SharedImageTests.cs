@@ -7,6 +7,7 @@ namespace Cluster.LabTests.Images;
 
 /// <summary>An image that was loaded on one node, and that no registry has.</summary>
 [Collection(ImageLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class SharedImageTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Service = "shared", Name = "lab/shared:1", Loader = "m1";

@@ -40,11 +40,11 @@ make_docker_host() {
     on "$1" 'docker load -q -i /srv/postgres.tar && docker load -q -i /srv/python.tar' >/dev/null
 }
 
-# make_swarm MANAGER WORKER. The long heartbeat keeps a busy machine from moving tasks.
+# make_swarm MANAGER WORKER
 make_swarm() {
     local manager token
     manager=$(address_of "$1")
-    on "$1" "docker swarm init --advertise-addr $manager --dispatcher-heartbeat 60s" >/dev/null
+    on "$1" "docker swarm init --advertise-addr $manager" >/dev/null
     token=$(on "$1" 'docker swarm join-token --quiet worker')
     on "$2" "docker swarm join --token $token --advertise-addr $(address_of "$2") $manager:2377" >/dev/null
 }
@@ -58,7 +58,6 @@ make_cluster() {
     done
     manager=$(address_of "$1"):2477
     on "$1" "cluster node init --advertise-addr $manager $listen --data-path-port 7789 --default-addr-pool 172.28.0.0/16 &&
-        cluster node update --dispatcher-heartbeat 60s &&
         cluster cert issue ann --role administrator --output /srv/ann.pem" >/dev/null
     token=$(on "$1" 'cluster node join-token --quiet worker')
     for host in "${@:2}"; do

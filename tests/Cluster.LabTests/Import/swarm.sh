@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Imports the shop from the Swarm on a and b into the cluster on c and d, and kills the import at each step. Needs CLUSTER_PROGRAMS.
+# Imports the shop from the Swarm on a and b into the cluster on c and d, and kills the import at several steps. Needs CLUSTER_PROGRAMS.
 # shellcheck source=tests/Cluster.LabTests/Import/shop.sh
 source "${0%/*}/shop.sh"
 import=(cluster import ssh://a shop --map a=c --map b=d --sudo-password-file "$work/shared/password")
@@ -7,6 +7,10 @@ steps=(
     'labeling nodes' 'creating networks' 'creating configs' 'creating secrets' 'copying images' 'copying volumes'
     'stopping the old services' 'copying the last changes' 'starting the new services' 'waiting for the new services'
 )
+
+# The step with the most to undo, and the one in which both sides could run. LAB_IMPORT_KILLS=10 kills at all of them.
+kills=('copying the last changes' 'waiting for the new services')
+((${LAB_IMPORT_KILLS:-2} <= 2)) || kills=("${steps[@]}")
 
 # kill_at STEP: on a busy machine the import may get further, even to its end. The next one then skips steps.
 kill_at() {
@@ -50,7 +54,7 @@ refused --yes "${import[@]}" </dev/null
 refused nosuch "${import[@]}" nosuch --yes
 for kind in service secret config volume; do expect '' cluster $kind ls --quiet; done
 
-for name in "${steps[@]}"; do
+for name in "${kills[@]}"; do
     step "killed at '$name', and undone"
     kill_at "$name"
     grep -qxF "shop: $name" import.log || fail "the import has no step '$name'"
@@ -64,7 +68,7 @@ done
 # From here on both sides get writes, so rows are also lost if both ever run at once.
 stop_writer
 start_writer a c
-for name in "${steps[@]}"; do
+for name in "${kills[@]}"; do
     step "resumed, and killed at '$name'"
     kill_at "$name"
 done

@@ -7,15 +7,15 @@ namespace Cluster.LabTests.Labs;
 
 /// <summary>
 /// Begins collections in the order of <see cref="LongestFirst"/>. xunit itself lets them race for the free places, so that a long one may
-/// begin last. Those of the tier <c>soak</c> run at the end, each alone: one lab with databases keeps two CPUs busy.
+/// begin last. Those of the suite <c>soak</c> run at the end, each alone: one lab with databases keeps two CPUs busy.
 /// </summary>
 public sealed class InOrder(IMessageSink diagnostics) : XunitTestFramework(diagnostics)
 {
     /// <summary>
     /// Tests of real clusters mostly wait, so two processors carry several collections at once, each with a lab of its own. With more of them,
-    /// daemons and containers get no processor for seconds.
+    /// daemons and containers get no processor for seconds. Assemblies take three times the CPU time of native binaries.
     /// </summary>
-    private const int CollectionsAtOnce = 4;
+    private static readonly int CollectionsAtOnce = File.Exists($"{Environment.GetEnvironmentVariable("CLUSTER_PROGRAMS")}/dotnet-root") ? 2 : 4;
 
     protected override ITestFrameworkExecutor CreateExecutor(AssemblyName assemblyName) =>
         new Executor(assemblyName, SourceInformationProvider, DiagnosticMessageSink);
@@ -52,7 +52,6 @@ public sealed class InOrder(IMessageSink diagnostics) : XunitTestFramework(diagn
                 });
         }
 
-        private static bool RunsAlone(IXunitTestCase test) =>
-            test.TestMethod.TestClass.Class.Name.Split('.') is [_, _, "Databases" or "Soak", ..];
+        private static bool RunsAlone(IXunitTestCase test) => test.Traits.GetValueOrDefault("Suite")?.Contains("soak") == true;
     }
 }

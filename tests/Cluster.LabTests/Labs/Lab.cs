@@ -14,8 +14,6 @@ internal sealed class Lab(string name, int managers, int workers)
 {
     public const string NamePrefix = "test";
 
-    private const string UsualHeartbeat = "5s";
-
     /// <summary>The machine beside the hosts.</summary>
     public const string LanAddress = "10.99.0.1";
 
@@ -23,8 +21,6 @@ internal sealed class Lab(string name, int managers, int workers)
 
     /// <summary>What command lines on a host begin with, as the script says: asked once, since it takes longer than most of the commands.</summary>
     private readonly ConcurrentDictionary<string, IReadOnlyList<string>> _entrances = new(StringComparer.Ordinal);
-
-    private string _heartbeat = UsualHeartbeat;
 
     public string Name => name;
 
@@ -124,21 +120,6 @@ internal sealed class Lab(string name, int managers, int workers)
     /// <summary>The nodes as that manager shows them.</summary>
     public async Task<IReadOnlyList<NodeRow>> NodesAsync(string host, CancellationToken ct) =>
         [.. (await ClusterAsync(host, ["node", "ls", "--format", NodeRow.Format], ct)).OrThrow().Lines.Select(NodeRow.Parse)];
-
-    /// <summary>
-    /// For the rest of this test: how often nodes report. One that is silent for three times as long is down, and its tasks go to others.
-    /// </summary>
-    public async Task SetHeartbeatAsync(string period, CancellationToken ct)
-    {
-        (await ClusterAsync(["node", "update", "--dispatcher-heartbeat", period], ct)).OrThrow();
-        _heartbeat = period;
-    }
-
-    /// <summary>Else tests that lose a node would wait minutes until the managers notice.</summary>
-    public async Task ResetHeartbeatAsync(CancellationToken ct)
-    {
-        if (_heartbeat != UsualHeartbeat) await SetHeartbeatAsync(UsualHeartbeat, ct);
-    }
 
     public async Task<IReadOnlyList<TaskRow>> TasksAsync(string service, CancellationToken ct) =>
         [.. (await ClusterAsync(["service", "ps", service, "--no-trunc", "--format", TaskRow.Format], ct)).OrThrow().Lines.Select(TaskRow.Parse)];

@@ -64,7 +64,6 @@ public abstract class LabFixture(int managers, int workers, params string[] opti
             }
 
             await test(_lab, limit.Token);
-            await _lab.ResetHeartbeatAsync(limit.Token);
             await _lab.CheckAsync(limit.Token);
         }
         catch (Exception failure)

@@ -8,8 +8,7 @@ public sealed class ReleaseLabFixture() : LabFixture(managers: 3, workers: 2)
     /// <summary>The directory with the binaries of the last release.</summary>
     public static string Released => Environment.GetEnvironmentVariable("CLUSTER_PROGRAMS_RELEASED") is { Length: > 0 } directory
         ? directory
-        : throw new InvalidOperationException(
-            "CLUSTER_PROGRAMS_RELEASED is not set: deploy/test builds the last release only in a clone with the full git history");
+        : throw new InvalidOperationException("CLUSTER_PROGRAMS_RELEASED is not set: run 'sudo deploy/test upgrade'");
 
     protected override string Programs => Released;
 }

@@ -9,6 +9,7 @@ namespace Cluster.LabTests.Leftovers;
 
 /// <summary>The check that follows every test proves something only if it sees what is left.</summary>
 [Collection(QuorumLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class LeftoversCheckTests(QuorumLabFixture fixture, ITestOutputHelper output)
 {
     /// <summary>A container that no task has, and what tasks leave when something goes wrong. Its arguments are the host's directories.</summary>

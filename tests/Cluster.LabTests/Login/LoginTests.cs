@@ -12,6 +12,7 @@ namespace Cluster.LabTests.Login;
 /// Pebble.
 /// </summary>
 [Collection(RouteLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class LoginTests(RouteLabFixture fixture, ITestOutputHelper output)
 {
     [Fact]

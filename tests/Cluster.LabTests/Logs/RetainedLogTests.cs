@@ -8,6 +8,7 @@ namespace Cluster.LabTests.Logs;
 
 /// <summary>Logs outlive their tasks, services and stacks, and are searched on the nodes.</summary>
 [Collection(SmallLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class RetainedLogTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Stack = "lasting";

@@ -12,6 +12,7 @@ namespace Cluster.LabTests.Long;
 
 /// <summary>Updates a site in every way while visitors send requests and hold WebSockets, through all nodes.</summary>
 [Collection(RouteLabCollection.Name)]
+[Trait("Suite", "long")]
 public sealed class CarefulReleaseTests(RouteLabFixture fixture, ITestOutputHelper output)
 {
     private const string Service = "careful", Site = "http://careful.test";

@@ -14,6 +14,7 @@ namespace Cluster.LabTests.Long;
 /// caddy that knows <c>lifetime</c>: version 2.6 of Debian 12 passes over it.
 /// </summary>
 [Collection(RouteLabCollection.Name)]
+[Trait("Suite", "long")]
 public sealed class CertifiedSiteTests(RouteLabFixture fixture, ITestOutputHelper output)
 {
     private const int Rate = 1000;

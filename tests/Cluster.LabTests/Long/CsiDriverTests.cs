@@ -8,6 +8,7 @@ namespace Cluster.LabTests.Long;
 /// Two CSI drivers of the Kubernetes project serve stacks, unchanged. Their static programs are in the directory that
 /// <c>CLUSTER_CSI_DRIVERS</c> names. The one for NFS runs on virtual machines, whose kernel has a client and a server.
 /// </summary>
+[Trait("Suite", "long")]
 public sealed class CsiDriverTests(CsiLabFixture namespaces, CsiMachineLabFixture machines, ITestOutputHelper output)
     : IClassFixture<CsiLabFixture>, IClassFixture<CsiMachineLabFixture>
 {

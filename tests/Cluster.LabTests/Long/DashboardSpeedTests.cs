@@ -12,6 +12,7 @@ namespace Cluster.LabTests.Long;
 /// Measures the dashboard: on the lab that a newcomer gets, and on one node with 5,000 tasks that change. These tasks fit on
 /// no node, so they need no containers. Times are printed and not asserted.
 /// </summary>
+[Trait("Suite", "long")]
 public sealed class DashboardSpeedTests(OneNodeLabFixture fixture, QuorumLabFixture usual, ITestOutputHelper output)
     : IClassFixture<OneNodeLabFixture>, IClassFixture<QuorumLabFixture>
 {

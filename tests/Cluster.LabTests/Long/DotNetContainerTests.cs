@@ -9,6 +9,7 @@ namespace Cluster.LabTests.Long;
 
 /// <summary>Docker.DotNet with a container of the machine. <c>Docker/DotNetLibraryTests</c> has the cluster.</summary>
 [Collection(NewestClientTests.Collection)]
+[Trait("Suite", "long")]
 public sealed class DotNetContainerTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     [Fact]

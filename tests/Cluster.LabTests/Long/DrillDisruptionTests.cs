@@ -6,6 +6,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Long;
 
 /// <summary>Restore drills that something gets in the way of. Needs restic.</summary>
+[Trait("Suite", "long")]
 public sealed class DrillDisruptionTests(ITestOutputHelper output)
 {
     private const string Functions = """

@@ -9,6 +9,7 @@ namespace Cluster.LabTests.Long;
 /// <c>Clients/</c> that runs on the manager. <c>deploy/test long</c> installs the clients.
 /// </summary>
 [Collection(Collection)]
+[Trait("Suite", "long")]
 public sealed class NewestClientTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     public const string Collection = "newest clients";

@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Long;
 
 /// <summary>Disaster recovery with a real S3 server: SeaweedFS, from conda-forge.</summary>
+[Trait("Suite", "long")]
 public sealed class S3RecoveryTests(ITestOutputHelper output)
 {
     [Fact]

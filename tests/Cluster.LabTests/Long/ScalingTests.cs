@@ -9,6 +9,7 @@ namespace Cluster.LabTests.Long;
 
 /// <summary>Services with a range of replicas, with real daemons, proxies and a light load.</summary>
 [Collection(RouteLabCollection.Name)]
+[Trait("Suite", "long")]
 public sealed class ScalingTests(RouteLabFixture fixture, ITestOutputHelper output)
 {
     private const string Service = "scaled", Page = "http://scaled.test/cgi-bin/ready.cgi";

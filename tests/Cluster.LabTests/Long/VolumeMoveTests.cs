@@ -14,6 +14,7 @@ public sealed class ThreeMachinesFixture() : LabFixture(managers: 3, workers: 0)
 /// <summary>
 /// Postgres under steady writes follows a drain without a loss, and survives the loss of its machine.
 /// </summary>
+[Trait("Suite", "long")]
 public sealed class VolumeMoveTests(ThreeMachinesFixture fixture, ITestOutputHelper output)
     : IClassFixture<ThreeMachinesFixture>
 {

@@ -4,6 +4,7 @@ using Xunit;
 namespace Cluster.LabTests.Machines;
 
 /// <summary>The default AppArmor profile, in a virtual machine, because not every kernel has AppArmor.</summary>
+[Trait("Suite", "machines")]
 public sealed class AppArmorTests
 {
     private static readonly string Script = Path.GetFullPath(

@@ -5,6 +5,7 @@ using Xunit;
 namespace Cluster.LabTests.Machines;
 
 /// <summary>The network's contract in a kernel that has IPVS, which is a program here: see deploy/kernel.</summary>
+[Trait("Suite", "machines")]
 public sealed class IpvsContractTests
 {
     /// <summary>Enough to build the kernel before, on a busy machine.</summary>

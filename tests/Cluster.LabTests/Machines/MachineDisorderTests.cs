@@ -7,6 +7,7 @@ namespace Cluster.LabTests.Machines;
 
 /// <summary>The same between kernels.</summary>
 [Collection(MachineLabCollection.Name)]
+[Trait("Suite", "machines")]
 public sealed class MachineDisorderTests(MachineLabFixture fixture, ITestOutputHelper output)
 {
     [Fact]

@@ -6,6 +6,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Machines;
 
 [Collection(MachineLabCollection.Name)]
+[Trait("Suite", "machines")]
 public sealed class MachineOutageTests(MachineLabFixture fixture, ITestOutputHelper output)
 {
     [Fact]

@@ -7,6 +7,7 @@ namespace Cluster.LabTests.Machines;
 
 /// <summary><see cref="ServiceUnderLoad"/> between kernels, through IPVS.</summary>
 [Collection(MachineLabCollection.Name)]
+[Trait("Suite", "machines")]
 public sealed class MachineServiceTests(MachineLabFixture fixture, ITestOutputHelper output)
 {
     [Fact]

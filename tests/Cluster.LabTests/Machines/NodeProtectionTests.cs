@@ -12,6 +12,7 @@ namespace Cluster.LabTests.Machines;
 /// machine: on the hosts of other labs they would exhaust the machine that runs the tests.
 /// </summary>
 [Collection(MachineLabCollection.Name)]
+[Trait("Suite", "machines")]
 public sealed class NodeProtectionTests(ITestOutputHelper output)
 {
     private const string Host = "m1";

@@ -9,6 +9,7 @@ namespace Cluster.LabTests.Machines;
 
 /// <summary>Nodes that are virtual machines, with kernels of their own, in which IPVS balances the mesh.</summary>
 [Collection(MachineLabCollection.Name)]
+[Trait("Suite", "machines")]
 public sealed class PowerFailureTests(MachineLabFixture fixture, ITestOutputHelper output)
 {
     private const int Port = 8085;

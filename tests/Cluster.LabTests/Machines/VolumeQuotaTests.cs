@@ -4,6 +4,7 @@ using Xunit;
 namespace Cluster.LabTests.Machines;
 
 /// <summary>The size limits of volumes, in a virtual machine, because not every kernel has XFS quotas.</summary>
+[Trait("Suite", "machines")]
 public sealed class VolumeQuotaTests
 {
     private static readonly string Script = Path.GetFullPath(

@@ -9,6 +9,7 @@ namespace Cluster.LabTests.Members;
 /// One service for each member, with a shared limit and a shared name for the primary. The lab is not shared, because
 /// 'volume snapshot prepare' stops nothing once a node keeps new volumes in its pool.
 /// </summary>
+[Trait("Suite", "data")]
 public sealed class MemberGroupTests(ITestOutputHelper output)
 {
     private const string Functions = """

@@ -6,6 +6,7 @@ namespace Cluster.LabTests.Members;
 
 /// <summary>Addresses, names and the primary's connections, with a server that says its host name and then waits.</summary>
 [Collection(SmallLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class MemberTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const int PublishedPort = 7701;

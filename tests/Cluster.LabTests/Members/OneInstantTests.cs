@@ -9,6 +9,7 @@ namespace Cluster.LabTests.Members;
 /// Two members on different nodes replicate a log line by line, so at any instant the second has at most one line less.
 /// A cluster backup takes all of a lab, so this one is not shared.
 /// </summary>
+[Trait("Suite", "data")]
 public sealed class OneInstantTests(ITestOutputHelper output)
 {
     /// <summary>A member that starts with a log only tells its length.</summary>

@@ -8,6 +8,7 @@ namespace Cluster.LabTests.Metrics;
 
 /// <summary>What nodes tell Prometheus, against what the command line says; and the files of deploy/monitoring, against Prometheus itself.</summary>
 [Collection(ImageLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class MetricsTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Service = "measured", Container = "beside";

@@ -10,6 +10,7 @@ using Xunit;
 namespace Cluster.LabTests.Network;
 
 /// <summary>A task that accepts connections too slowly is drained.</summary>
+[Trait("Suite", "hosts")]
 public sealed class AcceptQueueTests
 {
     private const int LateClientPort = 20_000;

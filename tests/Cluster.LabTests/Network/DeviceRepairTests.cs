@@ -6,6 +6,7 @@ using Xunit;
 namespace Cluster.LabTests.Network;
 
 /// <summary>What a restart of the host's network manager, or a cleanup script, may do to the cluster's devices.</summary>
+[Trait("Suite", "hosts")]
 public sealed class DeviceRepairTests
 {
     private static readonly string[] Faults =

@@ -4,6 +4,7 @@ using Xunit;
 namespace Cluster.LabTests.Network;
 
 /// <summary>With nftables, on this machine's kernel. See <see cref="Machines.IpvsContractTests"/> for IPVS.</summary>
+[Trait("Suite", "hosts")]
 public sealed class DriverContractTests
 {
     public static TheoryData<string> Cases => [.. DriverContract.Cases.Keys];
@@ -17,6 +18,7 @@ public sealed class DriverContractTests
 }
 
 /// <summary>A class of its own, so that it runs beside the other.</summary>
+[Trait("Suite", "hosts")]
 public sealed class FastPathContractTests
 {
     public static TheoryData<string> FastPathCases => [.. DriverContract.Cases.Keys.Except(DriverContract.OfUsualPath)];

@@ -9,6 +9,7 @@ using Xunit;
 namespace Cluster.LabTests.Network;
 
 /// <summary>The server runs on the second node. Clients ask the first, which also runs a task on the same network.</summary>
+[Trait("Suite", "hosts")]
 public sealed class FastPathTests : IAsyncLifetime
 {
     private const int Port = TestCluster.PublishedPort, ManyBytes = 100_000;

@@ -7,6 +7,7 @@ using Xunit;
 namespace Cluster.LabTests.Network;
 
 /// <summary>Rules in a namespace in which another program has written sets.</summary>
+[Trait("Suite", "hosts")]
 public sealed class ForeignRulesTests
 {
     private const string Foreign = "table inet other { set banned { type ipv4_addr; }; }";

@@ -14,6 +14,7 @@ using Xunit;
 
 namespace Cluster.LabTests.Network;
 
+[Trait("Suite", "hosts")]
 public sealed class HostPortTests
 {
     private const int Port = 8090;

@@ -12,6 +12,7 @@ using Xunit;
 namespace Cluster.LabTests.Network;
 
 /// <summary>Nodes that reach each other over IPv6. Only the first has an IPv4 address too.</summary>
+[Trait("Suite", "hosts")]
 public sealed class Ipv6UnderlayTests
 {
     private const int ManyBytes = 300_000;

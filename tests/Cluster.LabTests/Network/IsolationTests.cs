@@ -13,6 +13,7 @@ using Xunit;
 namespace Cluster.LabTests.Network;
 
 /// <summary>What one node keeps apart.</summary>
+[Trait("Suite", "hosts")]
 public sealed class IsolationTests
 {
     [Fact]

@@ -6,6 +6,7 @@ using Xunit;
 
 namespace Cluster.LabTests.Network;
 
+[Trait("Suite", "hosts")]
 public sealed class KernelChangesTests
 {
     [Fact]

@@ -11,6 +11,7 @@ using Xunit;
 namespace Cluster.LabTests.Network;
 
 /// <summary>Networks that one machine has for itself: two containers on the first, one on the second, which is internal.</summary>
+[Trait("Suite", "hosts")]
 public sealed class LocalNetworkTests
 {
     private const int Port = 80;

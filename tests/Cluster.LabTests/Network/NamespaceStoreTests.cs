@@ -3,6 +3,7 @@ using Xunit;
 
 namespace Cluster.LabTests.Network;
 
+[Trait("Suite", "hosts")]
 public sealed class NamespaceStoreTests
 {
     private const string Name = "task";

@@ -10,6 +10,7 @@ using Xunit;
 namespace Cluster.LabTests.Network;
 
 /// <summary>Links that leave tunnels less than the minimum MTU of IPv6, as those of VPNs do.</summary>
+[Trait("Suite", "hosts")]
 public sealed class NarrowLinkTests
 {
     private const int ManyBytes = 100_000;

@@ -23,6 +23,7 @@ using Xunit;
 namespace Cluster.LabTests.Network;
 
 [Collection(EngineCollection.Name)]
+[Trait("Suite", "hosts")]
 public sealed class NetworkDriverTests(EngineFixture fixture)
 {
     private static readonly TimeSpan Limit = Eventually.Patience;

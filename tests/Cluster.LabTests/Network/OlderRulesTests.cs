@@ -7,6 +7,7 @@ using Xunit;
 namespace Cluster.LabTests.Network;
 
 /// <summary>Releases up to d3ed8b64 had no prefix in the names of chains and sets, and no source in routes.</summary>
+[Trait("Suite", "hosts")]
 public sealed class OlderRulesTests
 {
     /// <summary>Newer versions of nft cannot create a chain with the name "tunnel".</summary>

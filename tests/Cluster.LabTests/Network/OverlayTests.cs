@@ -13,6 +13,7 @@ using Xunit;
 
 namespace Cluster.LabTests.Network;
 
+[Trait("Suite", "hosts")]
 public sealed class OverlayTests
 {
     [Fact]

@@ -8,6 +8,7 @@ using Xunit;
 namespace Cluster.LabTests.Network;
 
 /// <summary>Probes through WireGuard. <see cref="DriverContract"/> has the plain path.</summary>
+[Trait("Suite", "hosts")]
 public sealed class PathProbeTests
 {
     [Fact]

@@ -14,6 +14,7 @@ using Xunit;
 namespace Cluster.LabTests.Network;
 
 /// <summary>Traffic encryption with firewalls, faults and a NAT. See also <see cref="TrafficEncryptionContract"/>.</summary>
+[Trait("Suite", "hosts")]
 public sealed class TrafficEncryptionTests
 {
     private static readonly IPAddress Server = IPAddress.Parse("10.0.1.11");

@@ -10,6 +10,7 @@ using Xunit;
 namespace Cluster.LabTests.Network;
 
 /// <summary>What somebody has changed in the kernel is found, told and mended.</summary>
+[Trait("Suite", "hosts")]
 public sealed class VerificationTests
 {
     [Fact]

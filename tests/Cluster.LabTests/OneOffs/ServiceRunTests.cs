@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.OneOffs;
 
 [Collection(SmallLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class ServiceRunTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Stack = """

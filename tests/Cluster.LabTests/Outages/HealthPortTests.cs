@@ -7,6 +7,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Outages;
 
 [Collection(SmallLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class HealthPortTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     [Fact]

@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Outages;
 
 [Collection(SmallLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class OutageTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     [Fact]

@@ -6,6 +6,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Outages;
 
 [Collection(QuorumLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class SilentMajorityTests(QuorumLabFixture fixture, ITestOutputHelper output)
 {
     private const string Name = "majority";

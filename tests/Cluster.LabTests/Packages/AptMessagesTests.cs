@@ -4,6 +4,7 @@ using Xunit;
 namespace Cluster.LabTests.Packages;
 
 /// <summary>apt says much that frightens and harms nothing; whoever starts a lab reads it only when packages could not be installed.</summary>
+[Trait("Suite", "hosts")]
 public sealed class AptMessagesTests
 {
     private const string Noise = "debconf: unable to initialize frontend";

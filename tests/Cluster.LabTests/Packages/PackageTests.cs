@@ -7,6 +7,7 @@ namespace Cluster.LabTests.Packages;
 
 /// <summary>The Debian package and the archive on a machine of its own, which <c>life.sh</c> makes.</summary>
 [Collection(PackagedBinaryTests.Collection)]
+[Trait("Suite", "hosts")]
 public sealed class PackageTests(ITestOutputHelper output)
 {
     private static readonly string Project = Path.GetDirectoryName(Path.GetDirectoryName(Lab.Script)!)!;

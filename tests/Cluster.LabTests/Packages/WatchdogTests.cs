@@ -3,6 +3,7 @@ using Xunit;
 
 namespace Cluster.LabTests.Packages;
 
+[Trait("Suite", "hosts")]
 public sealed class WatchdogTests
 {
     [Fact]

@@ -37,12 +37,8 @@ internal sealed class FaultyCluster(Lab lab, CancellationToken ct) : IAsyncDispo
     /// <summary>Causes each problem that needs no dead node.</summary>
     public async Task ProvokeAsync()
     {
-        // A slow restart of m2 must not give an alert of its own.
-        await RunAsync("node update --dispatcher-heartbeat 60s");
         await FillDiskAsync();
-
-        // With this heartbeat, the agent of the manager that is cut off has ample time to find another manager.
-        await RunAsync("node update --dispatcher-heartbeat 10s --problem-overdue-after 10s");
+        await RunAsync("node update --problem-overdue-after 10s");
         await CreateAsync("files", $"{OnFirst} --mount source=files,target=/data,{Copies}", Sleep);
         await ShowsAsync("volume ls", "3/3");
         await ShellAsync($"mount --bind -o ro {ReplicaDirectory} {ReplicaDirectory}");
@@ -116,7 +112,6 @@ internal sealed class FaultyCluster(Lab lab, CancellationToken ct) : IAsyncDispo
     /// <summary>Gives a node 20 tasks that can run nowhere else, and the primary of a volume that can fail over.</summary>
     public async Task FillAsync(string node)
     {
-        await RunAsync("node update --dispatcher-heartbeat 5s");
         await RunAsync($"node update --label-add db=yes {node}");
         await Task.WhenAll(
             CreateAsync("many", $"--replicas 20 --constraint node.hostname=={node}", Sleep),

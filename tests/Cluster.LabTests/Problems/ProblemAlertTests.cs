@@ -10,6 +10,7 @@ namespace Cluster.LabTests.Problems;
 
 /// <summary>From real faults to the messages of a webhook, in a lab of its own. The faults overlap to save time.</summary>
 [Collection(Name)]
+[Trait("Suite", "cluster")]
 public sealed class ProblemAlertTests(ITestOutputHelper output)
 {
     public const string Name = "problem lab";

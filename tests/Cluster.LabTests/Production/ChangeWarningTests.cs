@@ -6,6 +6,7 @@ namespace Cluster.LabTests.Production;
 
 /// <summary>Changes that succeed but endanger a site. The operator is told, and what visitors get matches that.</summary>
 [Collection(ProductionLab.Name)]
+[Trait("Suite", "data")]
 public sealed class ChangeWarningTests(OneNodeLabFixture fixture, ITestOutputHelper output)
 {
     private const string Server = """[sh, -c, "echo 1 >/www/version; exec serve"]""";

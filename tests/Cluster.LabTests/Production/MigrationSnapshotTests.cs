@@ -6,6 +6,7 @@ namespace Cluster.LabTests.Production;
 
 /// <summary>A migration deletes a file and overwrites another, and the user has not asked for a snapshot.</summary>
 [Collection(ProductionLab.Name)]
+[Trait("Suite", "data")]
 public sealed class MigrationSnapshotTests(OneNodeLabFixture fixture, ITestOutputHelper output)
 {
     private const string Volume = "notes_files";

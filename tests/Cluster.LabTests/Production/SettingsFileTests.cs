@@ -6,6 +6,7 @@ namespace Cluster.LabTests.Production;
 
 /// <summary>An exported file is edited in two sections, which the managers store apart: the cluster's and the routes'.</summary>
 [Collection(ProductionLab.Name)]
+[Trait("Suite", "data")]
 public sealed class SettingsFileTests(OneNodeLabFixture fixture, ITestOutputHelper output)
 {
     private const string Export = "node settings export";

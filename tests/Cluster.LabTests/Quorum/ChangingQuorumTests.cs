@@ -7,6 +7,7 @@ namespace Cluster.LabTests.Quorum;
 
 /// <summary>The number of managers changes under load: nothing acknowledged is lost, no container notices.</summary>
 [Collection(QuorumLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class ChangingQuorumTests(QuorumLabFixture fixture, ITestOutputHelper output)
 {
     [Fact]
@@ -14,7 +15,6 @@ public sealed class ChangingQuorumTests(QuorumLabFixture fixture, ITestOutputHel
         await fixture.RunAsync(output, async (lab, ct) =>
         {
             var random = new Random(Repetitions.Seed());
-            await lab.SetHeartbeatAsync("60s", ct); // nothing is moved from a node because a busy machine is slow to change its role
             var untouched = await WebService.CreateAsync(lab, "untouched", ct);
             var containers = await UntouchedContainers.ListAsync(lab, lab.Hosts, ct);
             var managers = lab.Managers.Select(lab.Connect).ToList();

@@ -9,6 +9,7 @@ namespace Cluster.LabTests.Quorum;
 
 /// <summary>One manager is cut off from the others: it promises nothing and says nothing old; healed, all have one history.</summary>
 [Collection(QuorumLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class CutOffManagerTests(QuorumLabFixture fixture, ITestOutputHelper output)
 {
     private const int Rounds = 5;

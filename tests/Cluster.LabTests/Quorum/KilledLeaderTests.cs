@@ -7,7 +7,10 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Quorum;
 
 /// <summary>The leader is killed under load: another goes on, nothing acknowledged is lost, no container notices.</summary>
-[Collection(QuorumLabCollection.Name)]
+[Collection(StackLabCollection.Name)]
+[Trait("Suite", "cluster")]
+[Trait("Suite", "long")]
+[Trait("Suite", "smoke")]
 public sealed class KilledLeaderTests(QuorumLabFixture fixture, ITestOutputHelper output)
 {
     private const int Clients = 3;

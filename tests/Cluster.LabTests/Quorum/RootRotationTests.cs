@@ -9,6 +9,7 @@ namespace Cluster.LabTests.Quorum;
 /// The root is exchanged while everything runs: nothing acknowledged is lost, no container notices, and a worker that slept comes back by itself.
 /// </summary>
 [Collection(QuorumLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class RootRotationTests(QuorumLabFixture fixture, ITestOutputHelper output)
 {
     private const string Sleeper = "w2";

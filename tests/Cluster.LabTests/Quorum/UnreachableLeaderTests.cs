@@ -7,6 +7,7 @@ namespace Cluster.LabTests.Quorum;
 
 /// <summary>The leader reaches no worker: the other managers bring its changes there, and its word of who is alive is theirs.</summary>
 [Collection(QuorumLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class UnreachableLeaderTests(QuorumLabFixture fixture, ITestOutputHelper output)
 {
     private static readonly TimeSpan Limit = Eventually.Patience;

@@ -8,6 +8,7 @@ namespace Cluster.LabTests.Recovery;
 /// Scheduled backups and their restore on a single machine, over SFTP, with a wrong password, full disks and Ctrl-C.
 /// Needs restic and sshd.
 /// </summary>
+[Trait("Suite", "data")]
 public sealed class BackupFailureTests(ITestOutputHelper output)
 {
     private const string Functions = """

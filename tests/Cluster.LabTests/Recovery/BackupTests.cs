@@ -7,7 +7,9 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Recovery;
 
 /// <summary>All managers are lost, and a backup that was made under load makes one anew: the workers go on with it as they are.</summary>
-[Collection(QuorumLabCollection.Name)]
+[Collection(StackLabCollection.Name)]
+[Trait("Suite", "cluster")]
+[Trait("Suite", "smoke")]
 public sealed class BackupTests(QuorumLabFixture fixture, ITestOutputHelper output)
 {
     private static readonly TimeSpan Limit = Eventually.Patience;

@@ -4,6 +4,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Recovery;
 
 /// <summary>All machines are lost. Needs restic.</summary>
+[Trait("Suite", "data")]
 public sealed class DisasterRecoveryTests(ITestOutputHelper output)
 {
     [Fact]

@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Recovery;
 
 /// <summary>The daemon restarts while <c>backup run</c> follows its job. Needs restic.</summary>
+[Trait("Suite", "data")]
 public sealed class FollowedBackupTests(ITestOutputHelper output)
 {
     private const string Schedule = """

@@ -10,6 +10,7 @@ namespace Cluster.LabTests.Recovery;
 /// Two of three managers are lost under load, and the third goes on alone; when the others come back they are workers, until they are promoted.
 /// </summary>
 [Collection(QuorumLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class ForceNewClusterTests(QuorumLabFixture fixture, ITestOutputHelper output)
 {
     private static readonly TimeSpan Limit = Eventually.Patience;

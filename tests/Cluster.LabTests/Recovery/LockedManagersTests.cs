@@ -13,6 +13,7 @@ namespace Cluster.LabTests.Recovery;
 /// notices, no disk tells a label or a secret.
 /// </summary>
 [Collection(QuorumLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class LockedManagersTests(QuorumLabFixture fixture, ITestOutputHelper output)
 {
     private const int Clients = 2;
@@ -21,8 +22,6 @@ public sealed class LockedManagersTests(QuorumLabFixture fixture, ITestOutputHel
     [Fact]
     public async Task Locks_and_unlocks_under_load_and_leaves_no_label_or_secret_on_any_disk() => await fixture.RunAsync(output, async (lab, ct) =>
     {
-        // A locked manager has no agent: with the usual period, its tasks would be given to other nodes before slow hands have unlocked it.
-        await lab.SetHeartbeatAsync("60s", ct);
         var label = new MarkerSearch(RandomNumberGenerator.GetBytes(32));
         var variable = new MarkerSearch(RandomNumberGenerator.GetBytes(32));
         var untouched = await CreateMarkedAsync(lab, label, variable, ct);
@@ -75,7 +74,7 @@ public sealed class LockedManagersTests(QuorumLabFixture fixture, ITestOutputHel
         Assert.Equal(created.Append("untouched").Order(StringComparer.Ordinal), services.Keys.Order(StringComparer.Ordinal));
         await containers.StillRunAsync(ct);
 
-        (await lab.ClusterAsync(["node", "update", "--autolock=false", "--dispatcher-heartbeat", "5s"], ct)).OrThrow();
+        (await lab.ClusterAsync(["node", "update", "--autolock=false"], ct)).OrThrow();
         await AreSealedAsync(lab, generation: null, ct);
         await QuorumState.RemoveAsync(managers[0], created.Select(name => services[name]), ct);
         managers.ForEach(manager => manager.Dispose());

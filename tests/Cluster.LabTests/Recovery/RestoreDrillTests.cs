@@ -6,6 +6,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Recovery;
 
 /// <summary>Restore drills with restic and Postgres. A cluster backup takes all of a lab, so this one is not shared.</summary>
+[Trait("Suite", "data")]
 public sealed class RestoreDrillTests(ITestOutputHelper output)
 {
     private const string Functions = """

@@ -8,6 +8,7 @@ using Xunit;
 namespace Cluster.LabTests.Recovery;
 
 /// <summary>The restic of Debian testing, with a server on loopback that refuses every request. It needs no cluster.</summary>
+[Trait("Suite", "data")]
 public sealed class S3ErrorTests
 {
     private const string Script = """

@@ -7,6 +7,7 @@ namespace Cluster.LabTests.Restarts;
 
 /// <summary>Containers that mount a socket of the daemon, as Traefik and Portainer do, reach the next daemon.</summary>
 [Collection(ClientLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class MountedSocketTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Host = "w1";
@@ -18,7 +19,6 @@ public sealed class MountedSocketTests(SmallLabFixture fixture, ITestOutputHelpe
 
     private static async Task RunAsync(Lab lab, CancellationToken ct)
     {
-        await lab.SetHeartbeatAsync("60s", ct); // no task moves because its daemon is down
         ContainerRow task = await StartTaskAsync(lab, ct);
         await ReachesDaemonAsync(lab, task, ct);
 

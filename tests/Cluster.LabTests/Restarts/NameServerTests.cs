@@ -11,6 +11,7 @@ namespace Cluster.LabTests.Restarts;
 
 /// <summary>Containers resolve names whatever happens to the daemon of their node.</summary>
 [Collection(SmallLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class NameServerTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Host = "w1";
@@ -23,7 +24,6 @@ public sealed class NameServerTests(SmallLabFixture fixture, ITestOutputHelper o
 
     private static async Task RunAsync(Lab lab, CancellationToken ct)
     {
-        await lab.SetHeartbeatAsync("60s", ct); // no task moves because its daemon is down
         using SafeFileHandle lan = Kernel.Open(lab.LanNamespace);
         using IDisposable upstream = await NameQuery.ServeAsync(lan, IPAddress.Parse(Lab.LanAddress));
         (await lab.ClusterAsync(["network", "create", Network], ct)).OrThrow();

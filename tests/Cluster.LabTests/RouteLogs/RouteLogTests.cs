@@ -10,6 +10,7 @@ namespace Cluster.LabTests.RouteLogs;
 
 /// <summary>The access logs of two real proxies, in the command line and in the dashboard.</summary>
 [Collection(ClientLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class RouteLogTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Format = "{{.Node}} {{.Status}} {{.Host}}{{.Path}}";

@@ -7,6 +7,7 @@ namespace Cluster.LabTests.Routes;
 
 /// <summary>Orders certificates from a real ACME server. Needs Debian's package pebble.</summary>
 [Collection(RouteLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class AcmeTests(RouteLabFixture fixture, ITestOutputHelper output)
 {
     private const string Service = "certified";

@@ -8,6 +8,7 @@ namespace Cluster.LabTests.Routes;
 
 /// <summary>A site with forward auth behind HAProxy, which runs beside the hosts with the manual's configuration.</summary>
 [Collection(RouteLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class BalancerTests(RouteLabFixture fixture, ITestOutputHelper output)
 {
     /// <summary>The nodes can learn this address only from the balancer.</summary>

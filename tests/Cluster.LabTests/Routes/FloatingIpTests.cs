@@ -7,6 +7,7 @@ namespace Cluster.LabTests.Routes;
 
 /// <summary>The stack deploy/stacks/floating-ip with Debian's keepalived, in front of a site with one task.</summary>
 [Collection(RouteLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class FloatingIpTests(RouteLabFixture fixture, ITestOutputHelper output)
 {
     private const string Address = "10.99.0.100";

@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Routes;
 
 [Collection(RouteLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class FrozenProcessTests(RouteLabFixture fixture, ITestOutputHelper output)
 {
     private const string Site = """

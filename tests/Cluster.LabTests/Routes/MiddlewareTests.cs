@@ -8,6 +8,7 @@ namespace Cluster.LabTests.Routes;
 
 /// <summary>The middlewares of a stack, on real nodes.</summary>
 [Collection(RouteLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class MiddlewareTests(RouteLabFixture fixture, ITestOutputHelper output)
 {
     private const string Ready = "/cgi-bin/ready.cgi";

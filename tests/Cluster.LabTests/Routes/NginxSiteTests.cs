@@ -7,6 +7,7 @@ namespace Cluster.LabTests.Routes;
 
 /// <summary>Routes to nginx as a gRPC server, and as an application that admits visitors by their address.</summary>
 [Collection(RouteLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class NginxSiteTests(RouteLabFixture fixture, ITestOutputHelper output)
 {
     [Fact]

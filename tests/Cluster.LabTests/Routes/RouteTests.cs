@@ -8,6 +8,7 @@ namespace Cluster.LabTests.Routes;
 
 /// <summary>Routes and forwarded ports, with real daemons, proxies and kernels.</summary>
 [Collection(RouteLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class RouteTests(RouteLabFixture fixture, ITestOutputHelper output)
 {
     private const string Service = "routed", Ready = "https://routed.test/cgi-bin/ready.cgi";

@@ -9,6 +9,7 @@ namespace Cluster.LabTests.Routes;
 
 /// <summary>Requests that outlast the replacement of their task, with the default drain and grace periods.</summary>
 [Collection(RouteLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class SlowRequestTests(RouteLabFixture fixture, ITestOutputHelper output)
 {
     private const int PublishedPort = 8097;

@@ -8,6 +8,7 @@ namespace Cluster.LabTests.Routes;
 
 /// <summary>Follows the manual's steps for replacing Traefik, and visits the sites that it protected.</summary>
 [Collection(RouteLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class TraefikGuardTests(RouteLabFixture fixture, ITestOutputHelper output) : IDisposable
 {
     private const string Page = "guarded.test/cgi-bin/ready.cgi";

@@ -8,6 +8,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Routes;
 
 [Collection(RouteLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class WildcardCertificateTests(RouteLabFixture fixture, ITestOutputHelper output)
 {
     [Fact]

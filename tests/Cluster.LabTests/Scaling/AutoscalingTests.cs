@@ -9,6 +9,7 @@ namespace Cluster.LabTests.Scaling;
 
 /// <summary>Services with a range of replicas. Loads are far above the targets, so a busy machine reaches them.</summary>
 [Collection(RouteLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class AutoscalingTests(RouteLabFixture fixture, ITestOutputHelper output)
 {
     private const string Service = "scaled";

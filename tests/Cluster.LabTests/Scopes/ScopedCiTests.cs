@@ -7,6 +7,7 @@ namespace Cluster.LabTests.Scopes;
 
 /// <summary>A CI job whose identity is limited to <c>staging*</c> works beside <c>prod</c>, and cannot reach it or the hosts.</summary>
 [Collection(ClientLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class ScopedCiTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Limited = "is limited to the stacks staging*";

@@ -6,6 +6,7 @@ namespace Cluster.LabTests.Scopes;
 
 /// <summary>A scoped team keeps what it has created by hand, and cannot take what is another's.</summary>
 [Collection(ClientLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class ScopedTeamTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     [Fact]

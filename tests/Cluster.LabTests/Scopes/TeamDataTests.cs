@@ -8,6 +8,7 @@ namespace Cluster.LabTests.Scopes;
 
 /// <summary>A team that looks after its own data, alerts and site, in a lab of its own because a node is lost.</summary>
 [Collection(Name)]
+[Trait("Suite", "clients")]
 public sealed class TeamDataTests(ITestOutputHelper output)
 {
     public const string Name = "team data lab";

@@ -8,6 +8,7 @@ namespace Cluster.LabTests.Scopes;
 
 /// <summary>Stored teams on real nodes: their firewall, their quotas, their names and their Git sources.</summary>
 [Collection(ClientLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class TeamTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const int DashboardPort = 2379;

@@ -10,20 +10,5 @@ namespace Cluster.LabTests.Skipping;
 [AttributeUsage(AttributeTargets.Assembly)]
 public sealed class NeedsLabAttribute : PrerequisiteAttribute
 {
-    public override string ReasonToSkip(MethodInfo test) => $"needs root and a lab: {HowToRun(test, TierOf(test))}";
-
-    /// <summary>deploy/test assigns the same folders to its tiers.</summary>
-    private static string TierOf(MethodInfo test)
-    {
-        string? folder = test.ReflectedType!.Namespace!.Split('.').ElementAtOrDefault(2);
-        return folder switch
-        {
-            "Containers" or "Network" or "Packages" => "hosts",
-            "Machines" => "machines",
-            "Databases" or "Soak" => "soak",
-            "Long" => "long",
-            "Stock" => "stock",
-            _ => "lab",
-        };
-    }
+    public override string ReasonToSkip(MethodInfo test) => $"needs root and a lab: {HowToRun(test)}";
 }

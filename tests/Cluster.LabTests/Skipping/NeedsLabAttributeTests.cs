@@ -3,6 +3,7 @@ using Xunit;
 
 namespace Cluster.LabTests.Skipping;
 
+[Trait("Suite", "hosts")]
 public sealed class NeedsLabAttributeTests
 {
     /// <summary>The other test runs this one without <c>deploy/test</c>.</summary>
@@ -20,7 +21,7 @@ public sealed class NeedsLabAttributeTests
 
         Assert.Equal("NotExecuted", run.Outcome);
         Assert.Equal(
-            "needs root and a lab: run 'sudo deploy/test --filter NeedsLabAttributeTests.Lab_tests_run_as_root lab'",
+            "needs root and a lab: run 'sudo deploy/test --filter NeedsLabAttributeTests.Lab_tests_run_as_root hosts'",
             run.Message
         );
     }

@@ -1,3 +1,4 @@
+using Cluster.LabTests.Databases.Clients;
 using Cluster.LabTests.Labs;
 using Cluster.LabTests.Outages.Site;
 using Cluster.LabTests.Soak.Actions;
@@ -22,13 +23,13 @@ internal sealed class SoakRun
     private readonly StatusWatcher _status;
     private readonly LeakWatcher _leaks;
 
-    public SoakRun(Lab lab, Timeline timeline, CancellationToken ct)
+    public SoakRun(IReadOnlyList<Application> applications, Lab lab, Timeline timeline, CancellationToken ct)
     {
         _lab = lab;
         _timeline = timeline;
         _ct = ct;
         _terminal = new(lab, ct);
-        _workload = new(lab, _terminal, timeline, ct);
+        _workload = new(applications, lab, _terminal, timeline, ct);
         _status = new(lab, _terminal, timeline, ct);
         _leaks = new(lab, _terminal, timeline, ct);
     }
@@ -60,7 +61,10 @@ internal sealed class SoakRun
     {
         await ExamineAsync();
         DateTimeOffset end = Timeline.Now + duration;
-        foreach (Round round in plan.TakeWhile(round => round.Number <= SoakPlan.MinRounds || Timeline.Now < end))
+        foreach (
+            Round round in plan.Select(_workload.Fit)
+                .TakeWhile(round => round.Number <= SoakPlan.MinRounds || Timeline.Now < end)
+        )
         {
             _timeline.Add(new Note($"=== {round}"));
             await _workload.Site.SpreadAsync();
@@ -98,7 +102,7 @@ internal sealed class SoakRun
     private async Task ExamineAsync()
     {
         ThrowOnFindings();
-        await new RecoveryWait(_terminal, _status, _timeline, _ct).WaitAsync(Workload.StackNames);
+        await new RecoveryWait(_terminal, _status, _timeline, _ct).WaitAsync(_workload.DeployedNames);
         ThrowOnFindings();
         await _workload.AuditAsync();
         await _leaks.LookAsync();

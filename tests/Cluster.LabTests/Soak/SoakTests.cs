@@ -1,3 +1,4 @@
+using Cluster.LabTests.Databases.Clients;
 using Cluster.LabTests.Labs;
 using Cluster.LabTests.Recovery;
 using Cluster.LabTests.Soak.Applications;
@@ -9,8 +10,13 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Soak;
 
 /// <summary>The whole product with default settings, under operator actions and faults. See the README.</summary>
+[Trait("Suite", "soak")]
+[Trait("Suite", "long")]
 public sealed class SoakTests(ITestOutputHelper output)
 {
+    /// <summary>A run of this length leaves out Postgres, whose failovers <c>Databases/PostgresTests</c> has.</summary>
+    private const int ShortMinutes = 5;
+
     /// <summary>For the set-up, the last round and its waits. It only keeps a stuck run from hanging.</summary>
     private static readonly TimeSpan Overtime = TimeSpan.FromMinutes(29);
 
@@ -18,7 +24,7 @@ public sealed class SoakTests(ITestOutputHelper output)
     public async Task Applications_survive_operators_and_faults()
     {
         int seed = Repetitions.Of("LAB_SEED", SoakPlan.CiSeed);
-        int minutes = Repetitions.Of("LAB_SOAK_MINUTES", 5);
+        int minutes = Repetitions.Of("LAB_SOAK_MINUTES", ShortMinutes);
         TimeSpan duration = TimeSpan.FromMinutes(minutes);
         using CancellationTokenSource limit = new(duration + Overtime, TimeProvider.System);
 
@@ -29,7 +35,9 @@ public sealed class SoakTests(ITestOutputHelper output)
         Timeline timeline = new(line => File.AppendAllLines(file, [line]));
 
         Lab lab = DisposableLab.Create("soak", managers: 3, workers: 1);
-        SoakRun run = new(lab, timeline, limit.Token);
+        IReadOnlyList<Application> applications =
+            minutes > ShortMinutes ? Application.All : [.. Application.All.Except([Application.Postgres])];
+        SoakRun run = new(applications, lab, timeline, limit.Token);
         try
         {
             await lab.UseAsync(

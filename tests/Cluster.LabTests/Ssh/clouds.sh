@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The default setup and the quick start on two new cloud machines that reach each other only through a VPN with
+# The default setup and a site on two new cloud machines that reach each other only through a VPN with
 # Tailscale's addresses, MTU, routes and firewall rules. a has those rules in iptables, behind which Oracle's reject
 # everything else. b has them in nftables, and is still updating its package lists. Needs CLUSTER_PROGRAMS.
 # shellcheck disable=SC2034 # read by hosts.sh
@@ -101,7 +101,7 @@ grep -q "a: warning: 'apt-get update' failed" setup.log || fail "the failed upda
 grep -q 'a: warning: recommended packages are missing.* restic' setup.log || fail "the lack of restic was not reported"
 on b 'dpkg --status restic' | grep -q 'ok installed' || fail "b did not get the recommended restic"
 
-step "the quick start"
+step "a site"
 mkdir -p image/{bin,www/cgi-bin}
 cp /bin/busybox image/bin
 for applet in sh httpd wget seq; do ln -s busybox "image/bin/$applet"; done

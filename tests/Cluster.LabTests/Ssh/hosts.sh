@@ -85,6 +85,18 @@ make_package() {
     echo "$version"
 }
 
+nodes() { cluster node ls --format "$1"; }
+
+# build_app_image: test/app:1, whose /index.html says "rows".
+build_app_image() {
+    local applet
+    mkdir -p image/bin
+    cp /bin/busybox image/bin
+    for applet in sh sleep wget httpd cat; do ln -s busybox "image/bin/$applet"; done
+    printf 'FROM scratch\nCOPY bin /bin\nRUN echo rows >/index.html\nSTOPSIGNAL SIGKILL\n' >image/Dockerfile
+    cluster image build --quiet --tag test/app:1 image
+}
+
 # make_host NAME NUMBER: starts it at 192.168.50.1NUMBER, and gives it an alias in the configuration of ssh.
 make_host() {
     local host=$work/$1 root=$work/$1/root

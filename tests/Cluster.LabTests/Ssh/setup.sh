@@ -1,11 +1,8 @@
 #!/usr/bin/env bash
-# Sets up four hosts over SSH, uses their context, upgrades them under load, and reboots two. Needs CLUSTER_PROGRAMS.
+# Sets up four hosts over SSH, uses their context, and reboots two. Needs CLUSTER_PROGRAMS.
 # shellcheck source=tests/Cluster.LabTests/Ssh/hosts.sh
 source "${0%/*}/hosts.sh"
 with_sudo=(--sudo-password-file "$work/shared/password")
-
-nodes() { cluster node ls --format "$1"; }
-requests() { cluster service logs --raw app | grep -c "$1" || true; }
 
 # As a provider's firewall that drops WireGuard's packets for the host d, which d itself cannot see.
 block_d() {
@@ -15,13 +12,8 @@ block_d() {
 }
 unblock_d() { nft delete table bridge provider; }
 
-step "making packages and hosts"
-version=$(make_package "$CLUSTER_PROGRAMS" "$work/current")
-next=${version%?}z
-cp -r "$CLUSTER_PROGRAMS" "$work/patched"
-grep -rlZF "$version" "$work/patched" | LC_ALL=C xargs -0 sed -i "s/$version/$next/g"
-expect "$next" make_package "$work/patched" "$work/next"
-rm -r "$work/patched"
+step "making the package and hosts"
+make_package "$CLUSTER_PROGRAMS" "$work/current" >/dev/null
 
 # a and b need a password for sudo, and b has tcsh. c is root behind a jump host. d needs no password, and is named by IPv6.
 make_host a 1
@@ -62,56 +54,9 @@ refused 'ssh://b is a node of cluster' cluster node init ssh://d ssh://b "${with
 
 step "the context, with port 2377 closed"
 nft -f - <<<'table inet closed { chain out { type filter hook output priority 0; tcp dport 2377 reject; }; }'
-mkdir -p image/bin
-cp /bin/busybox image/bin
-for applet in sh sleep wget httpd cat; do ln -s busybox "image/bin/$applet"; done
-printf 'FROM scratch\nCOPY bin /bin\nRUN echo rows >/index.html\nSTOPSIGNAL SIGKILL\n' >image/Dockerfile
-cluster image build --quiet --tag test/app:1 image
-cluster node update --dispatcher-heartbeat 60s # a busy machine must not move tasks away from a restarting daemon
+build_app_image
 cluster network create inner
 cluster service create --quiet --name db --network inner --constraint node.hostname==c test/app:1 httpd -f -h /
-# Each request resolves the name, and a query is not repeated. The tasks stop asking when the database says so.
-# shellcheck disable=SC2016 # expanded in the tasks
-cluster service create --quiet --name app --network inner --mode global --dns-option attempts:1 --dns-option timeout:30 test/app:1 sh -c '
-    until wget -q -O /dev/null http://db/; do sleep 1; done 2>/dev/null
-    echo started
-    while [ "$rows" != stop ]; do rows=$(wget -q -O - http://db/) || echo lost; sleep 0.2; done
-    echo ended
-    sleep 3600'
-soon prints 4 requests started
-
-step "an upgrade that stops at its second node, and resumes"
-upgrade=(cluster upgrade --package "$work/next" --passphrase-file "$work/shared/password" "${with_sudo[@]}")
-containers=$(cluster service ps app db --quiet)
-leader=$(nodes '{{.ManagerStatus}} {{.Hostname}}' | sed -n 's/^Leader //p')
-follower=$(nodes '{{.ManagerStatus}} {{.Hostname}}' | sed -n 's/^Reachable //p' | head -n 1)
-plan=$("${upgrade[@]}" --dry-run | cut -d ' ' -f 1 | xargs)
-[[ $plan == "d $follower "?" $leader" ]] || fail "the plan does not begin with the worker and end with the leader: $plan"
-expect "$version $version $version $version" nodes '{{.EngineVersion}}'
-on "$follower" 'touch /etc/refuse-restart'
-refused "stopped at node $follower, after 1 of 4" "${upgrade[@]}"
-expect "$version $version $version $next" nodes '{{.EngineVersion}}'
-cluster backup inspect --passphrase-file "$work/shared/password" cluster-*.backup | grep -qF "$first" ||
-    fail "the backup is not of this cluster"
-expect cluster-maintenance-baseline cluster config ls --format '{{.Name}}'
-on "$follower" 'rm /etc/refuse-restart'
-# As if the installation of an interrupted upgrade were still running. The next one waits for it, with the cluster's lock.
-on "$follower" 'flock /run/cluster-install.lock sh -c "touch /srv/busy; while [ -e /srv/busy ]; do sleep 0.2; done"' &
-soon test -e "$work/shared/busy"
-"${upgrade[@]}" &
-upgrading=$!
-soon cluster config inspect cluster-maintenance-lock >/dev/null
-refused "'cluster upgrade' by * is in progress" cluster node reboot b "${with_sudo[@]}"
-rm "$work/shared/busy"
-wait $upgrading
-expect "$next $next $next $next" nodes '{{.EngineVersion}}'
-expect '' cluster config ls --quiet
-# Both words have the same length, because httpd reads the size of a file before it opens it.
-cluster task exec -i db.1 sh -c 'cat >/next && busybox mv /next /index.html' <<<stop
-soon prints 4 requests ended
-[[ $(cluster service ps app db --quiet) == "$containers" ]] || fail "the upgrade replaced tasks: $(cluster service ps app db)"
-prints 0 requests lost || fail "the upgrade lost requests: $(cluster service logs --timestamps --tail 5 app 2>&1)"
-cluster service rm app
 
 step "a rolling reboot that is interrupted, and resumes"
 cluster node update --availability pause d

@@ -7,6 +7,7 @@ namespace Cluster.LabTests.StackSnapshots;
 
 /// <summary>A migration deletes rows from Postgres and changes a second volume, and the user undoes it.</summary>
 [Collection(VolumeLabCollection.Name)]
+[Trait("Suite", "data")]
 public sealed class DataRollbackTests(TwoMachinesFixture fixture, ITestOutputHelper output)
 {
     private const string Manager = "m1";

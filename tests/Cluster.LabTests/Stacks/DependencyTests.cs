@@ -6,6 +6,7 @@ namespace Cluster.LabTests.Stacks;
 
 /// <summary>A stack whose services wait for each other: a database that takes its time, a job that prepares it, and who uses it.</summary>
 [Collection(ClientLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class DependencyTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Stack = "ordered";

@@ -7,6 +7,7 @@ namespace Cluster.LabTests.Stacks;
 
 /// <summary>Whoever dies in the middle of a deployment: the stack is the old one or the new one, in all its parts.</summary>
 [Collection(StackLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class DisturbedDeployTests(QuorumLabFixture fixture, ITestOutputHelper output)
 {
     /// <summary>About as long as the command takes.</summary>

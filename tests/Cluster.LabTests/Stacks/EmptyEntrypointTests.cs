@@ -6,6 +6,7 @@ namespace Cluster.LabTests.Stacks;
 
 /// <summary>The image's entrypoint is a web server. The service runs its own command instead.</summary>
 [Collection(SmallLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class EmptyEntrypointTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string File = """

@@ -6,6 +6,7 @@ namespace Cluster.LabTests.Stacks;
 
 /// <summary>A service that runs on each of the lab's five nodes, while one is drained and comes back.</summary>
 [Collection(StackLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class GlobalServiceTests(QuorumLabFixture fixture, ITestOutputHelper output)
 {
     private const string Service = "everywhere";

@@ -7,6 +7,7 @@ namespace Cluster.LabTests.Stacks;
 
 /// <summary>What was asked of a network when it was created, as its containers find it.</summary>
 [Collection(StackLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class InternalNetworkTests(QuorumLabFixture fixture, ITestOutputHelper output)
 {
     private const string Network = "vaults", Service = "vault", Beside = "beside", Page = "cgi-bin/ready.cgi";

@@ -6,6 +6,7 @@ namespace Cluster.LabTests.Stacks;
 
 /// <summary>Services whose containers are to end.</summary>
 [Collection(ClientLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class JobTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Job = "job";

@@ -6,6 +6,7 @@ namespace Cluster.LabTests.Stacks;
 
 /// <summary>A release with a failing migration, as the person who deploys it sees it.</summary>
 [Collection(ClientLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class MigrationTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Stack = "gated";

@@ -6,6 +6,7 @@ namespace Cluster.LabTests.Stacks;
 
 /// <summary>Entrypoints advertise <c>hostname -i</c> to their peers.</summary>
 [Collection(SmallLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class OwnAddressTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private static readonly string[] PrintAddresses = ["-c", "grep -w $(hostname) /etc/hosts | cut -f1"];

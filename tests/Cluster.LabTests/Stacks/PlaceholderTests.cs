@@ -6,6 +6,7 @@ namespace Cluster.LabTests.Stacks;
 
 /// <summary>What each task has for itself: the way from the flags to the files of a container.</summary>
 [Collection(ClientLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class PlaceholderTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Service = "own", Config = "own.conf", Secret = "own-secret", Host = "w1";

@@ -8,6 +8,7 @@ namespace Cluster.LabTests.Stacks;
 
 /// <summary>Compose's keys for GPUs, priorities and the writable layer, on a real node. The GPUs are stand-ins.</summary>
 [Collection(ClientLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class ResourceKeyTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     [Fact]

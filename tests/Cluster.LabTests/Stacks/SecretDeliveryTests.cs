@@ -7,6 +7,7 @@ namespace Cluster.LabTests.Stacks;
 
 /// <summary>Secrets that arrive encrypted, and secrets that containers get as variables.</summary>
 [Collection(SmallLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class SecretDeliveryTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string EncryptedStack = """

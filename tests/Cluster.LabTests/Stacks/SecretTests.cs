@@ -10,6 +10,8 @@ namespace Cluster.LabTests.Stacks;
 
 /// <summary>Who takes a disk, or a node without a task that uses the secret, does not get it.</summary>
 [Collection(StackLabCollection.Name)]
+[Trait("Suite", "cluster")]
+[Trait("Suite", "smoke")]
 public sealed class SecretTests(QuorumLabFixture fixture, ITestOutputHelper output)
 {
     private const string Secret = "marker", Service = "reader";

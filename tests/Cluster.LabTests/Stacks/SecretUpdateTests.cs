@@ -9,6 +9,7 @@ namespace Cluster.LabTests.Stacks;
 
 /// <summary>A secret keeps its name and gets another content, in new containers or in those that run.</summary>
 [Collection(StackLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class SecretUpdateTests(QuorumLabFixture fixture, ITestOutputHelper output)
 {
     private const string Secret = "password", Service = "client";

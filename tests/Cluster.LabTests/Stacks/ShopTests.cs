@@ -6,6 +6,7 @@ namespace Cluster.LabTests.Stacks;
 
 /// <summary>A Compose file as tutorials have them, for images that everybody knows: it works as it stands.</summary>
 [Collection(ManualLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class ShopTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Stack = "shop";

@@ -9,11 +9,13 @@ namespace Cluster.LabTests.Stacks;
 /// Two services from a file: the world finds one on every host, and they find each other, whatever becomes of daemons, leaders and containers.
 /// </summary>
 [Collection(StackLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class StackTests(QuorumLabFixture fixture, ITestOutputHelper output)
 {
     private static readonly TimeSpan Limit = Eventually.Patience;
 
     [Fact]
+    [Trait("Suite", "smoke")]
     public async Task Answers_on_every_host_and_names_who_asks() => await fixture.RunAsync(output, async (lab, ct) =>
     {
         var stack = await HelloStack.DeployAsync(lab, ct);

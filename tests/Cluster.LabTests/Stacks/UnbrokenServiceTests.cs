@@ -6,6 +6,8 @@ namespace Cluster.LabTests.Stacks;
 
 /// <summary>See <see cref="ServiceUnderLoad"/>.</summary>
 [Collection(StackLabCollection.Name)]
+[Trait("Suite", "cluster")]
+[Trait("Suite", "smoke")]
 public sealed class UnbrokenServiceTests(QuorumLabFixture fixture, ITestOutputHelper output)
 {
     [Fact]

@@ -6,6 +6,7 @@ namespace Cluster.LabTests.Stacks;
 
 /// <summary>One <c>service update</c> that takes and adds something of every list, as the container sees it.</summary>
 [Collection(ClientLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class UpdateFlagTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Service = "exchanged", Spread = "spread";

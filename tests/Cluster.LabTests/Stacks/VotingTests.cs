@@ -7,6 +7,7 @@ namespace Cluster.LabTests.Stacks;
 
 /// <summary>The application of deploy/stacks/voting: front ends, a queue, workers and a database, as people build them.</summary>
 [Collection(ManualLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class VotingTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Stack = "voting", Choice = "Tea", Question = "And what when it is done?";

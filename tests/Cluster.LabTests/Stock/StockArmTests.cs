@@ -5,6 +5,7 @@ namespace Cluster.LabTests.Stock;
 
 /// <summary>An arm64 machine joins an amd64 one that has firewalld.</summary>
 [Collection(StockMachines.Collection)]
+[Trait("Suite", "stock")]
 public sealed class StockArmTests(ITestOutputHelper output)
 {
     /// <summary>An image for the machine's own architecture, whose page names that architecture.</summary>

@@ -6,6 +6,7 @@ namespace Cluster.LabTests.Stock;
 
 /// <summary>Three stock machines with ufw, one of them with Docker, become a cluster in one command.</summary>
 [Collection(StockMachines.Collection)]
+[Trait("Suite", "stock")]
 public sealed class StockSetupTests(ITestOutputHelper output)
 {
     private const string Nodes = "cluster node ls --format '{{.Hostname}} {{.Status}} {{.Availability}}' | sort";

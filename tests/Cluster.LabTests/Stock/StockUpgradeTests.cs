@@ -5,6 +5,7 @@ namespace Cluster.LabTests.Stock;
 
 /// <summary>A cluster of the last release, set up by hand as its manual said, is upgraded in one command.</summary>
 [Collection(StockMachines.Collection)]
+[Trait("Suite", "stock")]
 public sealed class StockUpgradeTests(ITestOutputHelper output)
 {
     private const string ReleasedFirewallRules = """

@@ -6,6 +6,7 @@ namespace Cluster.LabTests.Tables;
 
 /// <summary>The check that follows every test proves something only if it sees what is wrong.</summary>
 [Collection(StackLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class TablesCheckTests(QuorumLabFixture fixture, ITestOutputHelper output)
 {
     private const string Network = "looked-at", Service = "looked";

@@ -7,6 +7,7 @@ namespace Cluster.LabTests.Tool;
 
 /// <summary>The command line as a .NET tool, on the machine beside the hosts, which has no daemon.</summary>
 [Collection(ImageLabCollection.Name)]
+[Trait("Suite", "clients")]
 public sealed class DotNetToolTests(SmallLabFixture fixture, ITestOutputHelper output) : IDisposable
 {
     private const string Stack = "tool";

@@ -6,6 +6,7 @@ namespace Cluster.LabTests.Tour;
 
 /// <summary>Runs the commands of docs/guide as they are written, on the machines of <c>guide.sh</c>.</summary>
 [Collection(Collection)]
+[Trait("Suite", "setup")]
 public sealed class GuideTests(ITestOutputHelper output)
 {
     public const string Collection = "guide";

@@ -5,24 +5,26 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Tour;
 
 /// <summary>A cluster of hosts that have only IPv6.</summary>
+[Trait("Suite", "setup")]
 public sealed class Ipv6LabTests(Ipv6LabFixture fixture, ITestOutputHelper output) : IClassFixture<Ipv6LabFixture>
 {
     private const string Page = "cgi-bin/ready.cgi";
 
     [Fact]
-    public Task The_quick_start_passes_and_a_site_responds_also_with_encrypted_traffic() =>
+    public Task A_site_responds_through_an_update_and_with_encrypted_traffic() =>
         fixture.RunAsync(output, async (lab, ct) =>
         {
             foreach (string host in lab.Hosts)
                 Assert.Empty(
                     (await lab.ExecuteAsync(host, ["ip", "-4", "address", "show", "eth0"], ct)).OrThrow().Output
                 );
-            await PageTyping.TypeAsync(lab, output, "docs/quickstart.md", ct);
 
             await RunAsync(lab, "network create site", ct);
             const string create = "service create --network site --constraint node.hostname==";
             await RunAsync(lab, $"{create}w1 --name site --publish 8080:80 --route site.test,tls=off lab/web:1", ct);
             await RunAsync(lab, $"{create}m2 --name caller lab/web:1", ct);
+            await RunAsync(lab, "service update --env-add VERSION=2 site", ct);
+            await RunAsync(lab, "service logs site", ct);
             await AssertIgnoresTemporaryAddressAsync(lab, ct);
             await AssertHealthyAsync(lab, ct);
 

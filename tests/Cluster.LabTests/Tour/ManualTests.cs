@@ -6,6 +6,7 @@ namespace Cluster.LabTests.Tour;
 
 /// <summary>What a new user types: the commands of the manual as they stand there.</summary>
 [Collection(ManualLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class ManualTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     [Theory]

@@ -6,6 +6,7 @@ namespace Cluster.LabTests.Tour;
 
 /// <summary>What a new user types first: the commands of README.md and of the quick start, on a new lab.</summary>
 [Collection(Collection)]
+[Trait("Suite", "setup")]
 public sealed class QuickStartTests(SmallLabFixture fixture, ITestOutputHelper output) : IClassFixture<SmallLabFixture>
 {
     public const string Collection = "quick start";

@@ -2,7 +2,7 @@
 # What the guide expects around its three machines, for the hosts of ../Ssh/hosts.sh. No command of the guide is changed.
 # Instead, a DNS server resolves its names to these stand-ins, and the machines trust their certificate:
 #
-#   node1, node2, node3.example.org   hosts of hosts.sh, which has a stand-in for systemd and a longer election timeout
+#   node1, node2, node3.example.org   hosts of hosts.sh, which has a stand-in for systemd
 #   blog.example.org                  all three
 #   backup.example.org                a fourth host, with OpenSSH's SFTP server
 #   acme-v02.api.letsencrypt.org      Pebble, which validates the challenges

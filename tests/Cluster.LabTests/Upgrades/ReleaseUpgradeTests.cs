@@ -12,10 +12,11 @@ namespace Cluster.LabTests.Upgrades;
 /// A cluster of the last release becomes one of today, node by node, as people upgrade: a page is asked for all the time, and a database with a
 /// volume and a secret writes. No request fails, no container is started again, and until the last manager is upgraded every node could go back.
 /// A route keeps its certificate, a replicated volume keeps its data and snapshot, and every node ends up with today's proxy.
-/// A release and a rollback with data that began before the upgrade finish after it, and the old command line still works.
-/// A worker of the release keeps a private port closed.
+/// A release that began before the upgrade finishes after it, and the old command line still works.
+/// No acknowledged change is lost. The feature level rises with the last manager, and the release then refuses the cluster's state.
 /// </summary>
 [Collection(ReleaseLabCollection.Name)]
+[Trait("Suite", "upgrade")]
 public sealed class ReleaseUpgradeTests(ReleaseLabFixture fixture, ITestOutputHelper output)
 {
     private const int Port = 8091;
@@ -55,6 +56,8 @@ public sealed class ReleaseUpgradeTests(ReleaseLabFixture fixture, ITestOutputHe
         await AllNodesRunAsync(lab, route, released, ct);
         var before = await ListAsync(lab, ct);
         using var manager = lab.Connect(lab.Managers[0]);
+        var managers = lab.Managers.Select(lab.Connect).ToList();
+        using var labels = await LabelLoad.StartAsync(managers, new Random(Repetitions.Seed()), ct);
         var releasedLevel = await manager.FeatureLevelAsync(LimitOfCall, ct);
         await using var load = await PageLoad.StartAsync(lab, Port, Repetitions.Of("LAB_REQUESTS_PER_SECOND", 50));
 
@@ -79,7 +82,7 @@ public sealed class ReleaseUpgradeTests(ReleaseLabFixture fixture, ITestOutputHe
         Assert.Equal(releasedLevel, await manager.FeatureLevelAsync(LimitOfCall, ct));
         Assert.Equal(before, await ListAsync(lab, ct));
 
-        // Workers do not hold the feature level back, so one of the release can meet a private port.
+        // Workers do not hold the feature level back.
         await UpgradeAsync(lab.Workers[0], released);
         await UpgradeAsync(last, today);
         await Eventually.HoldsAsync("the cluster is at today's feature level", Limit, async token =>
@@ -87,10 +90,10 @@ public sealed class ReleaseUpgradeTests(ReleaseLabFixture fixture, ITestOutputHe
             var level = await manager.FeatureLevelAsync(LimitOfCall, token);
             return level == FeatureLevels.Supported ? null : $"{level}";
         }, ct);
-        var vault = new UpgradedPrivatePort(lab, lab.Workers[0], ct);
-        await vault.AssertClosedOnWorkerAsync();
+        await labels.StopAsync();
+        await labels.CheckAndRemoveAsync(managers, ct);
+        managers.ForEach(connection => connection.Dispose());
         await UpgradeAsync(lab.Workers[0], today);
-        await vault.AssertOpenOnWorkerAsync();
         await AllNodesRunAsync(lab, route, today, ct);
         await load.IsAnsweredAsync(ct);
         var report = await load.StopAsync();
@@ -102,8 +105,11 @@ public sealed class ReleaseUpgradeTests(ReleaseLabFixture fixture, ITestOutputHe
         await volume.MoveAsync(ct);
         await scope.AssertSameAccessAsync(Path.Combine(today, "cluster"));
         await volume.AssertSnapshotRestoresAsync(ct);
-        await volume.AssertScheduledBackupRunsTheEngineAsync(ct);
+        await volume.AssertScheduledBackupRunsAsync(ct);
         await Task.WhenAll(volume.RemoveServiceAsync(ct), stacks.FinishAsync());
+        await RefusesTheStateAsync(lab, last, released, releasedLevel, ct);
+        await lab.UpgradeAsync(last, today, ct);
+        await QuorumState.IsWholeAsync(lab, ct);
         await RemoveAsync(lab, ct);
 
         async Task UpgradeAsync(string host, string programs)
@@ -115,6 +121,21 @@ public sealed class ReleaseUpgradeTests(ReleaseLabFixture fixture, ITestOutputHe
             output.WriteLine($"{host} runs {Path.GetFileName(programs)}: {await load.CountFailuresAsync()} requests failed");
         }
     }, more: Eventually.Patience);
+
+    /// <summary>The release meets the newer state in an entry of the log, which ends it, or in its snapshot, which it cannot start with.</summary>
+    private static async Task RefusesTheStateAsync(Lab lab, string host, string released, int level, CancellationToken ct)
+    {
+        await lab.RunAsync(["upgrade", host, released], ct); // which may end before the script has seen it listen
+        await Eventually.HoldsAsync($"{host} refuses the newer state", Limit, async token =>
+        {
+            var log = (await lab.RunAsync(["logs", host, "-n60"], token)).OrThrow().Output;
+            var namesLevels = log.Contains($"at feature level {FeatureLevels.Supported}", StringComparison.Ordinal)
+                && log.Contains($"up to level {level}", StringComparison.Ordinal);
+            var isWithoutManager = log.Contains("clusterd is exiting", StringComparison.Ordinal)
+                || log.Contains("roles could not be started", StringComparison.Ordinal);
+            return namesLevels && isWithoutManager ? null : log;
+        }, ct);
+    }
 
     /// <summary>Every node reports the version of these binaries, and serves the route with their proxy.</summary>
     private static async Task AllNodesRunAsync(Lab lab, UpgradedRoute route, string programs, CancellationToken ct)

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Cluster.LabTests.Upgrades;
 
-/// <summary>An identity whose scope the last release has stored, and which becomes a personal team.</summary>
+/// <summary>An identity whose scope the last release has stored, as a personal team.</summary>
 internal sealed class UpgradedScope(Lab lab, CancellationToken ct) : IDisposable
 {
     private readonly CiMachine _user = new(lab, ct);

@@ -15,13 +15,8 @@ internal sealed class UpgradedStacks(Lab lab, CancellationToken ct)
 
     private LabStack Pending => StackOf("pending");
 
-    private LabStack Interrupted => StackOf("interrupted");
-
-    /// <summary>Call it while all nodes run the last release.</summary>
-    public Task BeginAsync() => Task.WhenAll(BeginReleaseAsync(), InterruptRollbackAsync());
-
     /// <summary>Call it when the feature level has risen. Removes the stacks.</summary>
-    public Task FinishAsync() => Task.WhenAll(FinishReleaseAsync(), AwaitRollbackAsync(), UseOldClientAsync());
+    public Task FinishAsync() => Task.WhenAll(FinishReleaseAsync(), UseOldClientAsync());
 
     /// <summary>Each version leaves a file of its name in the volume.</summary>
     private static string FileOf(string version) =>
@@ -53,7 +48,8 @@ internal sealed class UpgradedStacks(Lab lab, CancellationToken ct)
     private LabStack StackOf(string name) =>
         new(lab, name, ct) { Program = Path.Combine(ReleaseLabFixture.Released, "cluster") };
 
-    private async Task BeginReleaseAsync()
+    /// <summary>Call it while all nodes run the last release.</summary>
+    public async Task BeginAsync()
     {
         (await Pending.DeployAsync(FileOf("v1"))).OrThrow();
         await Pending.HasOutcomesAsync("succeeded");
@@ -69,31 +65,13 @@ internal sealed class UpgradedStacks(Lab lab, CancellationToken ct)
         await Pending.RemoveAsync();
     }
 
-    /// <summary>That client takes the steps itself. It dies when it reports the restored volume, because it cannot write.</summary>
-    private async Task InterruptRollbackAsync()
-    {
-        await DeployTwiceAsync(Interrupted);
-        string script = $"cluster stack rollback --with-data --force {Interrupted.Name} >/dev/full";
-        CommandResult died = await lab.ExecuteAsync(lab.Managers[0], ["sh", "-c", script], ct);
-        Assert.Contains("may still be stopped", died.Errors, StringComparison.Ordinal);
-        await Interrupted.PrintsAsync($"explain {Interrupted.Name}", "resumes it");
-    }
-
-    /// <summary>The leader adopts the rollback without any command.</summary>
-    private async Task AwaitRollbackAsync()
-    {
-        await Interrupted.HasOutcomesAsync("succeeded succeeded succeeded");
-        await HasAsync(Interrupted, "v1", files: "v1");
-        await Interrupted.RemoveAsync();
-    }
-
     private async Task UseOldClientAsync()
     {
         LabStack stack = StackOf("original");
         LabStack clone = StackOf("copy");
         await DeployTwiceAsync(stack);
         await stack.RunAsync($"stack clone {stack.Name} {clone.Name}");
-        await stack.RunAsync($"stack rollback --with-data --force {stack.Name}");
+        await stack.RunAsync($"stack rollback --with-data --yes {stack.Name}");
         await stack.HasOutcomesAsync("succeeded succeeded succeeded");
         await HasAsync(stack, "v1", files: "v1");
         await HasAsync(clone, "v2", files: "v1 v2");

@@ -47,11 +47,10 @@ internal sealed class UpgradedVolume(Lab lab, string password)
         Assert.Equal([FirstLine], await File.ReadAllLinesAsync(file, ct));
     }
 
-    /// <summary>The release stores a job with its script.</summary>
     public async Task ScheduleBackupAsync(CancellationToken ct)
     {
         Directory.CreateDirectory(Repository);
-        string[] schedule = ["--to", Repository, "--secret", "password", "--schedule", "0 0 29 2 *"];
+        string[] schedule = ["--to", Repository, "--password-secret", "password", "--schedule", "0 0 29 2 *"];
         await RunAsync(["volume", "backup", "create", .. schedule, Name], ct);
     }
 
@@ -63,18 +62,8 @@ internal sealed class UpgradedVolume(Lab lab, string password)
         Assert.Equal(_lines, await ReadNewestBackupAsync(ct));
     }
 
-    public async Task AssertScheduledBackupRunsTheEngineAsync(CancellationToken ct)
+    public async Task AssertScheduledBackupRunsAsync(CancellationToken ct)
     {
-        await Eventually.HoldsAsync(
-            $"{Job} runs the engine",
-            Eventually.Patience,
-            async token =>
-            {
-                CommandResult job = await lab.ClusterAsync(["service", "inspect", Job], token);
-                return job.Output.Contains("/bin/sh", StringComparison.Ordinal) ? job.Output : null;
-            },
-            ct
-        );
         await RunAsync(["service", "update", "--schedule", "*/2 * * * * *", Job], ct);
         await Eventually.HoldsAsync(
             $"{Job} saves all lines",

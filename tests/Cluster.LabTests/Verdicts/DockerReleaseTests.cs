@@ -7,6 +7,7 @@ namespace Cluster.LabTests.Verdicts;
 
 /// <summary>Docker's client deploys a stack with one request for each service.</summary>
 [Collection(SmallLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class DockerReleaseTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     [Fact]

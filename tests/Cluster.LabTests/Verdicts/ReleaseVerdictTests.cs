@@ -11,6 +11,7 @@ namespace Cluster.LabTests.Verdicts;
 
 /// <summary>Every view reports the same verdict on a release. The cases run at once, each on its own stack.</summary>
 [Collection(VolumeLabCollection.Name)]
+[Trait("Suite", "data")]
 public sealed class ReleaseVerdictTests(TwoMachinesFixture fixture, ITestOutputHelper output)
 {
     private static readonly SiteFile Crashing = new("v2") { Start = "exit 1" };

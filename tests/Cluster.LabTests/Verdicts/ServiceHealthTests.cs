@@ -7,6 +7,7 @@ namespace Cluster.LabTests.Verdicts;
 
 /// <summary>Checks decide on traffic and restarts, and <c>status</c> reports the outages that visitors see.</summary>
 [Collection(SmallLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class ServiceHealthTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string HttpCheck = "--health-http 81/pid";
@@ -14,8 +15,6 @@ public sealed class ServiceHealthTests(SmallLabFixture fixture, ITestOutputHelpe
     [Fact]
     public Task Traffic_restarts_and_status_follow_what_the_tasks_do() => fixture.RunAsync(output, async (lab, ct) =>
         {
-            // The worker must keep its tasks through a slow restart of its daemon. All other scenarios use the manager.
-            await lab.SetHeartbeatAsync("2m", ct);
             await Scenarios.RunAsync(
                 output,
                 ("readiness", ReadinessWithdrawsTrafficAndNeverKillsAsync(lab, ct)),

@@ -5,6 +5,7 @@ namespace Cluster.LabTests.Volumes;
 
 /// <summary>Neither prune nor a lost directory makes a service start on an empty volume.</summary>
 [Collection(VolumeLabCollection.Name)]
+[Trait("Suite", "data")]
 public sealed class LostVolumeTests(TwoMachinesFixture fixture, ITestOutputHelper output)
 {
     private const string Prepare = """

@@ -6,6 +6,7 @@ using Xunit.Abstractions;
 namespace Cluster.LabTests.Volumes;
 
 [Collection(ManualLabCollection.Name)]
+[Trait("Suite", "cluster")]
 public sealed class QuorumLossTests(SmallLabFixture fixture, ITestOutputHelper output)
 {
     private const string Manager = "m1";

@@ -5,6 +5,7 @@ namespace Cluster.LabTests.Volumes;
 
 /// <summary>A manager works on the files, snapshots and backups of a worker's volume. Needs restic and sshd.</summary>
 [Collection(VolumeLabCollection.Name)]
+[Trait("Suite", "data")]
 public sealed class VolumeDataTests(TwoMachinesFixture fixture, ITestOutputHelper output)
 {
     /// <summary>The service writes each number to a and then to b, so in a snapshot b is at most one behind.</summary>

@@ -9,6 +9,7 @@ namespace Cluster.LabTests.Volumes;
 
 /// <summary>Postgres under steady writes loses its node, by a drain, a shutdown or a power cut.</summary>
 [Collection(VolumeLabCollection.Name)]
+[Trait("Suite", "data")]
 public sealed partial class VolumeFailoverTests(TwoMachinesFixture fixture, ITestOutputHelper output)
 {
     private const string Manager = "m1";

@@ -5,6 +5,7 @@ namespace Cluster.LabTests.Volumes;
 
 /// <summary>What works in a plain volume still works after a move has put the volume into the pool.</summary>
 [Collection(VolumeLabCollection.Name)]
+[Trait("Suite", "data")]
 public sealed class VolumePoolTests(TwoMachinesFixture fixture, ITestOutputHelper output)
 {
     /// <summary>A pool without an image has nothing to reserve or to return, so the two waits end at once there.</summary>

@@ -7,6 +7,7 @@ namespace Cluster.LabTests.Volumes;
 
 /// <summary>Lists, metrics and events agree on the state of a volume.</summary>
 [Collection(VolumeLabCollection.Name)]
+[Trait("Suite", "data")]
 public sealed class VolumeSignalTests(TwoMachinesFixture fixture, ITestOutputHelper output)
 {
     private const string Manager = "m1";

@@ -5,6 +5,7 @@ namespace Cluster.LabTests.Volumes;
 
 /// <summary>The manager's disk damages the replica of a worker's volume.</summary>
 [Collection(VolumeLabCollection.Name)]
+[Trait("Suite", "data")]
 public sealed class VolumeVerifyTests(TwoMachinesFixture fixture, ITestOutputHelper output)
 {
     private const string Script = """

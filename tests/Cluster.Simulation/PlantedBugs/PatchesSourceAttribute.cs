@@ -7,6 +7,5 @@ namespace Cluster.Simulation.PlantedBugs;
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class PatchesSourceAttribute : PrerequisiteAttribute
 {
-    public override string ReasonToSkip(MethodInfo test) =>
-        $"patches and rebuilds the source: {HowToRun(test, "planted")}";
+    public override string ReasonToSkip(MethodInfo test) => $"patches and rebuilds the source: {HowToRun(test)}";
 }

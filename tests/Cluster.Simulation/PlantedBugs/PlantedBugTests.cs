@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 namespace Cluster.Simulation.PlantedBugs;
 
 /// <summary>The simulator finds what it says it finds: each patch in this folder breaks the product, and the named invariant must notice.</summary>
+[Trait("Suite", "planted")]
 public sealed class PlantedBugTests(PlantedBugWorkshop workshop, ITestOutputHelper output) : IClassFixture<PlantedBugWorkshop>
 {
     /// <summary>Most are caught by one of the first few.</summary>

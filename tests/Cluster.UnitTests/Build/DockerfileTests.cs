@@ -133,7 +133,7 @@ public sealed class DockerfileTests
         outer.Predefine(new("amd64"), new("arm", "v6"), "");
         outer.Declare(Instruction.Parse(new LogicalLine(1, "ARG TARGETARCH")), NewWords());
         stage.Declare(Instruction.Parse(new LogicalLine(1, "ARG TARGETARCH TARGETVARIANT TARGETPLATFORM BUILDPLATFORM")), NewWords());
-        Assert.Equal(["BUILDPLATFORM=linux/amd64", "TARGETARCH=arm", "TARGETPLATFORM=linux/arm/v6", "TARGETVARIANT=v6"], stage.Copy(new DockerfileBudget()).Env);
+        Assert.Equal(["BUILDPLATFORM=linux/amd64", "TARGETARCH=arm", "TARGETPLATFORM=linux/arm/v6", "TARGETVARIANT=v6"], stage.Copy(new()).Env);
     }
 
     private static Words NewWords() =>

@@ -7,6 +7,7 @@ namespace Cluster.UnitTests.Raft;
 /// <summary>
 /// Chaos under virtual time. Set RAFT_SEED to replay one seed, RAFT_SEEDS (first-last) to run others.
 /// </summary>
+[Trait("Suite", "fuzzing")]
 public sealed class RaftRandomisedTests(ITestOutputHelper output)
 {
     private static readonly string[] MustHappen =

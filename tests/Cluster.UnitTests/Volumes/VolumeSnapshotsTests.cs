@@ -10,6 +10,8 @@ using Xunit;
 namespace Cluster.UnitTests.Volumes;
 
 /// <summary>With CLUSTER_TEST_POOL=1 and as root, the same tests run on pools of XFS.</summary>
+[Trait("Suite", "unit")]
+[Trait("Suite", "pools")]
 public sealed class VolumeSnapshotsTests : IDisposable
 {
     private const string OddTree = """

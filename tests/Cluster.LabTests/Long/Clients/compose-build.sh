@@ -1,5 +1,5 @@
 #!/bin/bash
-# Runs the buildx script of the tier lab with the newest buildx, and then builds its project with Compose.
+# Runs the buildx script of the suite clients with the newest buildx, and then builds its project with Compose.
 source "$(dirname "$0")/../../Docker/Clients/buildx.sh"
 
 docker compose build

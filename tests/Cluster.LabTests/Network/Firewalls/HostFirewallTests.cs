@@ -9,6 +9,7 @@ using Xunit;
 namespace Cluster.LabTests.Network.Firewalls;
 
 /// <summary>The real ufw, firewalld and iptables on the first of three nodes.</summary>
+[Trait("Suite", "hosts")]
 public sealed class HostFirewallTests : IAsyncLifetime
 {
     private const int Closed = 23;

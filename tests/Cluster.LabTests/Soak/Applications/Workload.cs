@@ -1,11 +1,18 @@
 using Cluster.LabTests.Databases.Clients;
 using Cluster.LabTests.Labs;
+using Cluster.LabTests.Soak.Planning;
 using Cluster.LabTests.Soak.Recording;
 
 namespace Cluster.LabTests.Soak.Applications;
 
 /// <summary>All stacks of the soak, with their clients.</summary>
-internal sealed class Workload(Lab lab, Terminal terminal, Timeline timeline, CancellationToken ct)
+internal sealed class Workload(
+    IReadOnlyList<Application> applications,
+    Lab lab,
+    Terminal terminal,
+    Timeline timeline,
+    CancellationToken ct
+)
 {
     public static readonly IReadOnlyList<string> StackNames =
     [
@@ -17,17 +24,23 @@ internal sealed class Workload(Lab lab, Terminal terminal, Timeline timeline, Ca
 
     private readonly List<ExampleApplication> _examples =
     [
-        .. Application.All.Select(application => new ExampleApplication(application, lab, timeline)),
+        .. applications.Select(application => new ExampleApplication(application, lab, timeline)),
     ];
     private DeployedStack[] _stacks = [];
 
     public SoakSite Site { get; } = new(lab, terminal, timeline);
 
+    public IReadOnlyList<string> DeployedNames => [.. _stacks.Select(static stack => stack.Name)];
+
     public DeployedStack this[string name] => _stacks.Single(stack => stack.Name == name);
+
+    /// <summary>The site stands in for an application that this run leaves out, so a seed has the same actions and faults.</summary>
+    public Round Fit(Round round) =>
+        DeployedNames.Contains(round.Stack) ? round : round with { Stack = SoakSite.Stack };
 
     public async Task DeployAsync()
     {
-        (await lab.RunAsync(["images", .. Application.All.Select(static one => one.Stack)], ct)).OrThrow();
+        (await lab.RunAsync(["images", .. applications.Select(static one => one.Stack)], ct)).OrThrow();
         timeline.Add(new Note("the images are loaded"));
         _stacks = await Task.WhenAll([Site.DeployAsync(ct), .. _examples.Select(one => one.DeployAsync(terminal, ct))]);
     }
@@ -49,6 +62,6 @@ internal sealed class Workload(Lab lab, Terminal terminal, Timeline timeline, Ca
     public async Task RemoveAsync()
     {
         await Task.WhenAll(_examples.Select(example => example.RemoveClientAsync(ct)));
-        (await terminal.RunAsync("m1", $"stack rm --timeout 10m {string.Join(' ', StackNames)}")).OrThrow();
+        (await terminal.RunAsync("m1", $"stack rm --timeout 10m {string.Join(' ', DeployedNames)}")).OrThrow();
     }
 }

@@ -4,6 +4,7 @@ using Xunit;
 namespace Cluster.LabTests.Soak.Checks;
 
 /// <summary>A check that finds nothing would pass every run, so each is shown a timeline with its fault.</summary>
+[Trait("Suite", "soak")]
 public sealed class SoakChecksTests
 {
     private const string Stack = "shop";

@@ -3,6 +3,7 @@ using Xunit;
 
 namespace Cluster.LabTests.Soak.Planning;
 
+[Trait("Suite", "soak")]
 public sealed class SoakPlanTests
 {
     /// <summary>

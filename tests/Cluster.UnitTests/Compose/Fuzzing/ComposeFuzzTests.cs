@@ -9,6 +9,7 @@ namespace Cluster.UnitTests.Compose.Fuzzing;
 /// Inputs from a fixed range of seeds. COMPOSE_FUZZ_SEED sets the first, COMPOSE_FUZZ_INPUTS how many there are. What was found once is a test
 /// beside those of the class that it was found in.
 /// </summary>
+[Trait("Suite", "fuzzing")]
 public sealed class ComposeFuzzTests(ITestOutputHelper output)
 {
     private const int UsualInputs = 16_000, QuickInputs = 1_000, MostFailures = 5;

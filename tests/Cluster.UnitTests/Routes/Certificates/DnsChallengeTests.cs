@@ -65,6 +65,7 @@ public sealed class DnsChallengeTests : IAsyncLifetime
 
     [Fact]
     [Needs("traefik")]
+    [Trait("Suite", "traefik")]
     public async Task The_certificates_that_Traefik_has_ordered_serve_until_one_is_due()
     {
         await Leader.AddSecretAsync("acme.json", await OrderWithTraefikAsync());

@@ -4,6 +4,7 @@ using Xunit.Abstractions;
 
 namespace Cluster.UnitTests.Routes.Differential;
 
+[Trait("Suite", "traefik")]
 public sealed class TraefikComparisonTests(ITestOutputHelper output)
 {
     private static readonly string Samples = Path.Combine(

@@ -10,6 +10,7 @@ using Xunit;
 namespace Cluster.UnitTests.Volumes.PoolImages;
 
 [NeedsLoopDevices]
+[Trait("Suite", "pools")]
 public sealed class FullStateDiskTests
 {
     private static readonly AgentStateIdentity Identity = new(new ClusterId(1), new NodeId(2));

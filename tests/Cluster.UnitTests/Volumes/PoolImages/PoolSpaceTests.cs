@@ -9,6 +9,7 @@ namespace Cluster.UnitTests.Volumes.PoolImages;
 
 /// <summary>A pool on a small disk. The tests call what the keeper's loops would, so no call means no clusterd.</summary>
 [NeedsLoopDevices]
+[Trait("Suite", "pools")]
 public sealed class PoolSpaceTests : IDisposable
 {
     private const string Copy = "copy-1";

@@ -8,6 +8,7 @@ using Xunit;
 namespace Cluster.UnitTests.Volumes.PoolImages;
 
 /// <summary>The copy of a volume on its node. As root, the node has a pool with reflinks.</summary>
+[Trait("Suite", "pools")]
 public sealed class VolumeCloneTests : IDisposable
 {
     private const int TableBytes = 20 << 20;

@@ -84,6 +84,7 @@ compile_programs() {
     as_caller mkdir -p "$out/compiling" "$out/binaries"
     publish_side_by_side "$@" </dev/null 2>&1 | as_caller tee "$log" | show_progress ||
         { cat "$log" >&2; die "compiling failed: see the compiler's messages above"; }
+    [[ $kind == managed ]] || rm -f "$out"/compiling/*/*.pdb # of the libraries
 }
 
 # publish_side_by_side PROJECT...: with the $properties of the caller. Each program gets a process of its own, because MSBuild may

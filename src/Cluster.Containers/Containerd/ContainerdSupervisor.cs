@@ -124,6 +124,7 @@ internal sealed partial class ContainerdSupervisor(
         {
             int pid = PeerProcess.Listening(paths.Socket);
             LogAdopted(adopted, paths.Socket, pid);
+            Upgrades.RunningVersion = adopted;
             if (!IsExternal) Upgrades.NoteAdoption(pid);
             return true;
         }
@@ -157,6 +158,7 @@ internal sealed partial class ContainerdSupervisor(
                 if (File.Exists(paths.Socket) && await AskVersionAsync(process.Id, ct) is { } version)
                 {
                     LogStarted(version, process.Id, timeProvider.GetElapsedTime(startedAt).TotalMilliseconds);
+                    Upgrades.RunningVersion = version;
                     return true;
                 }
 

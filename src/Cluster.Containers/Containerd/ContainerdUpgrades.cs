@@ -1,4 +1,5 @@
 using Cluster.Agent.Hosting;
+using Cluster.Containers.Doctor;
 using Microsoft.Extensions.Logging;
 
 namespace Cluster.Containers.Containerd;
@@ -23,8 +24,11 @@ internal sealed partial class ContainerdUpgrades(
     /// <summary>The files from which the running containerd was started. Null while there is none to restart.</summary>
     private volatile ContainerdPrograms? _running;
 
-    /// <summary>Installed files that do not work. A containerd that is outdated is better than none.</summary>
+    /// <summary>Installed files that do not work, or that would kill the running containers.</summary>
     private volatile ContainerdPrograms? _rejected;
+
+    /// <summary>As the running containerd reports it.</summary>
+    public string RunningVersion { get; set; } = "";
 
     /// <summary>Call it just before containerd is started. The note is for the next clusterd, which adopts it.</summary>
     public void NoteStart()
@@ -70,13 +74,21 @@ internal sealed partial class ContainerdUpgrades(
             bool isRetryDue = installed == _rejected && timeProvider.GetElapsedTime(rejectedAt) > TrialRetryPeriod;
             if (installed == previous && (IsNew(installed) || isRetryDue))
             {
-                if (await FindProblemAsync(installed, ct) is not { } problem)
+                (string? problem, string version) = await TryAsync(installed, ct);
+                if (problem is not null)
+                {
+                    LogRejected(logger, problem);
+                }
+                else if (!IsMajorDowngrade(version))
                 {
                     _rejected = null;
                     return;
                 }
+                else if (!isRetryDue)
+                {
+                    LogDowngradePostponed(logger, RunningVersion);
+                }
 
-                LogRejected(logger, problem);
                 _rejected = installed;
                 rejectedAt = timeProvider.GetTimestamp();
             }
@@ -89,16 +101,24 @@ internal sealed partial class ContainerdUpgrades(
     private bool IsNew(ContainerdPrograms installed) =>
         _running is { } running && installed != running && installed != _rejected;
 
-    private async Task<string?> FindProblemAsync(ContainerdPrograms installed, CancellationToken ct)
+    /// <summary>
+    /// containerd 1 cannot talk to the shims of containerd 2, and kills their containers, while the other way works.
+    /// apt makes that change when Docker is uninstalled.
+    /// </summary>
+    private bool IsMajorDowngrade(string installed) =>
+        RuntimePrograms.VersionIn(installed)?.Major < RuntimePrograms.VersionIn(RunningVersion)?.Major;
+
+    /// <summary>Returns why the installed files do not work, or else their version.</summary>
+    private async Task<(string? Problem, string Version)> TryAsync(ContainerdPrograms installed, CancellationToken ct)
     {
         if (installed.Containerd.Length == 0)
         {
-            return $"{binary} is not installed";
+            return ($"{binary} is not installed", "");
         }
 
         if (installed.Shim.Length == 0)
         {
-            return $"{ContainerdPrograms.ShimName} is not installed";
+            return ($"{ContainerdPrograms.ShimName} is not installed", "");
         }
 
         using CancellationTokenSource timeout = new(TrialTimeout, timeProvider);
@@ -109,15 +129,21 @@ internal sealed partial class ContainerdUpgrades(
             await File.WriteAllTextAsync(paths.ConfigFile, ContainerdConfig.Render(paths), ct);
             string[] arguments = ["--config", paths.ConfigFile, "config", "dump"];
             (int code, _, string errors) = await Tool.RunAsync(binary, "containerd", arguments, null, either.Token);
-            return code == 0 ? null : $"{binary} exits with code {code}: {errors.Trim()}";
+            if (code != 0)
+            {
+                return ($"{binary} exits with code {code}: {errors.Trim()}", "");
+            }
+
+            (_, string version, _) = await Tool.RunAsync(binary, "containerd", ["--version"], null, either.Token);
+            return (null, version);
         }
         catch (IOException e)
         {
-            return e.Message;
+            return (e.Message, "");
         }
         catch (OperationCanceledException) when (!ct.IsCancellationRequested)
         {
-            return $"{binary} does not respond";
+            return ($"{binary} does not respond", "");
         }
     }
 
@@ -127,4 +153,11 @@ internal sealed partial class ContainerdUpgrades(
             + "New containers may fail to start until you reinstall containerd"
     )]
     private static partial void LogRejected(ILogger logger, string reason);
+
+    [LoggerMessage(
+        LogLevel.Information,
+        "An older containerd has been installed. clusterd keeps the running version {Version} until the machine "
+            + "restarts, because the older one would kill its containers"
+    )]
+    private static partial void LogDowngradePostponed(ILogger logger, string version);
 }

@@ -73,8 +73,11 @@ internal static partial class RuntimePrograms
     private static string FirstLine(string text) => text.Trim().Split('\n')[0];
 
     /// <summary>A development build without a version number is not older.</summary>
-    private static bool IsOlder(string text, Version least) =>
-        Version.TryParse(VersionNumber().Match(text).Value, out Version? version) && version < least;
+    /// <summary>The major and minor number in what a program says of its version. Null if it has none.</summary>
+    public static Version? VersionIn(string text) =>
+        Version.TryParse(VersionNumber().Match(text).Value, out Version? version) ? version : null;
+
+    private static bool IsOlder(string text, Version least) => VersionIn(text) is { } version && version < least;
 
     [GeneratedRegex(@"[0-9]+\.[0-9]+")]
     private static partial Regex VersionNumber();

@@ -79,17 +79,25 @@ public sealed class DebianTestingTests(OwnProgramsLabFixture fixture, ITestOutpu
     /// <summary>As apt does when Docker is uninstalled: the distribution's package replaces Docker's newer one.</summary>
     private async Task DowngradeContainerdAsync(Lab lab, CancellationToken ct)
     {
+        UntouchedContainers containers = await UntouchedContainers.ListAsync(lab, lab.Hosts, ct);
+        await lab.KillDaemonAsync(Worker, ct);
         await HostPrograms.RunAsync(["downgrade", fixture.Location], ct);
+        await lab.StartAsync(Worker, ct);
+        string[] run = ["run", "--rm", "--entrypoint=echo", "lab/web:1", "started"];
         foreach (string host in lab.Hosts)
         {
-            string[] run = ["run", "--rm", "--entrypoint=echo", "lab/web:1", "started"];
             Assert.Equal("started", (await lab.ClusterAsync(host, run, ct)).OrThrow().Output);
-            Assert.Contains(" 1.6.", await ContainerdOfAsync(lab, host, ct), StringComparison.Ordinal);
         }
 
-        await AssertServesAsync(lab, ct);
+        await containers.StillRunAsync(ct);
         (await lab.ClusterAsync(["service", "update", "--quiet", "--force", "web"], ct)).OrThrow();
         await AssertServesAsync(lab, ct);
+
+        // The older containerd begins with the next boot, on the images that the newer one has stored.
+        await lab.RebootAsync(Worker, ct);
+        Assert.Equal("started", (await lab.ClusterAsync(Worker, run, ct)).OrThrow().Output);
+        Assert.Contains(" 1.6.", await ContainerdOfAsync(lab, Worker, ct), StringComparison.Ordinal);
+        await lab.AnswersAsync(Manager, Port, ct);
     }
 
     private async Task AssertVersionsAsync(Lab lab, CancellationToken ct)

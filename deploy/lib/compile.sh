@@ -12,8 +12,8 @@ declare -A cross_compilers=([amd64]=gcc-x86-64-linux-gnu [arm64]=gcc-aarch64-lin
 # The build id in the compiler's output. Every real one has the same length.
 blank_build_id=00000000000000.g000000000000
 
-# How many compiled programs the cache keeps.
-max_binaries=10
+# How many builds of each program and kind the cache keeps.
+max_binaries=3
 
 # write_programs DIRECTORY BUILD_ID KIND: both programs with this id. Needs find_dotnet and the lock of builds.
 write_programs() {
@@ -34,12 +34,11 @@ write_programs() {
     for project in "${program_projects[@]}"; do
         as_caller touch "${binaries[$project]}"
         as_caller cp --recursive --link --force "${binaries[$project]}/." "$directory"
+        # shellcheck disable=SC2012 # the names are ours
+        ls -1dt "$out/binaries/$project.$kind".* | tail -n +$((max_binaries + 1)) | xargs -r -d '\n' rm -rf
     done
     replace_in_programs "$directory" "$blank_build_id" "$build_id"
     [[ $kind != managed ]] || as_caller tee "$directory/dotnet-root" <<<"$DOTNET_ROOT" >/dev/null
-
-    # shellcheck disable=SC2012 # the names are ours
-    ls -1dt "$out"/binaries/*/ | tail -n +$((max_binaries + 1)) | xargs -r -d '\n' rm -rf
 }
 
 # binaries_of PROJECT KIND: prints the directory in the cache.

@@ -54,10 +54,10 @@ public sealed class ReleaseUpgradeTests(ReleaseLabFixture fixture, ITestOutputHe
         var route = new UpgradedRoute(lab);
         await route.RecordAsync(ct);
         await AllNodesRunAsync(lab, route, released, ct);
-        var before = await ListAsync(lab, ct);
-        using var manager = lab.Connect(lab.Managers[0]);
         var managers = lab.Managers.Select(lab.Connect).ToList();
         using var labels = await LabelLoad.StartAsync(managers, new Random(Repetitions.Seed()), ct);
+        var before = await ListAsync(lab, ct);
+        using var manager = lab.Connect(lab.Managers[0]);
         var releasedLevel = await manager.FeatureLevelAsync(LimitOfCall, ct);
         await using var load = await PageLoad.StartAsync(lab, Port, Repetitions.Of("LAB_REQUESTS_PER_SECOND", 50));
 
@@ -90,9 +90,6 @@ public sealed class ReleaseUpgradeTests(ReleaseLabFixture fixture, ITestOutputHe
             var level = await manager.FeatureLevelAsync(LimitOfCall, token);
             return level == FeatureLevels.Supported ? null : $"{level}";
         }, ct);
-        await labels.StopAsync();
-        await labels.CheckAndRemoveAsync(managers, ct);
-        managers.ForEach(connection => connection.Dispose());
         await UpgradeAsync(lab.Workers[0], today);
         await AllNodesRunAsync(lab, route, today, ct);
         await load.IsAnsweredAsync(ct);
@@ -101,6 +98,9 @@ public sealed class ReleaseUpgradeTests(ReleaseLabFixture fixture, ITestOutputHe
         Assert.Empty(report.Failures);
         await containers.StillRunAsync(ct);
         Assert.Equal(before, await ListAsync(lab, ct));
+        await labels.StopAsync();
+        await labels.CheckAndRemoveAsync(managers, ct);
+        managers.ForEach(connection => connection.Dispose());
         await IsWholeAsync(lab, ct);
         await volume.MoveAsync(ct);
         await scope.AssertSameAccessAsync(Path.Combine(today, "cluster"));

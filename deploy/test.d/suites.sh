@@ -100,7 +100,7 @@ prepare_cluster() {
     need_docker_cli
     need_ntfy
     need_browser
-    install_packages busybox-static restic
+    install_packages busybox-static libfaketime restic
     install_sshd
 }
 
